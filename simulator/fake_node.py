@@ -149,8 +149,8 @@ def kubeconfig(path: Path, ca_pem: str) -> str:
     return str(path)
 
 
-def witness(name: str, fingerprint: str, members: Sequence[str], membership: str = "member") -> dict[str, Any]:
-    """Return a ``cluster_info`` result as the testimony of one host."""
+def peer(name: str, fingerprint: str, members: Sequence[str], membership: str = "member") -> dict[str, Any]:
+    """Return a ``cluster_info`` result as one host reports it."""
     nodes = [{"name": one, "addresses": [], "up": True, "host_id": None} for one in members]
     return {
         "host": {"name": name, "addresses": []},

@@ -39,8 +39,8 @@ class ActionModule(ActionBase):
         is_followed = self._is_followed_by_role(known)
         try:
             params = plan_call.validate_options(self._task.args)
-            typed = self._task.get_variable_manager().extra_vars
-            planned = plan_call.make_plan(params, known, self._templar.template, self._task.check_mode, typed)
+            extra_vars = self._task.get_variable_manager().extra_vars
+            planned = plan_call.make_plan(params, known, self._templar.template, self._task.check_mode, extra_vars)
             if is_followed:
                 permit_next_step(known["inventory_hostname"], params, planned["next"])
             result.update(planned)

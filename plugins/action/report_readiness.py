@@ -55,7 +55,7 @@ class ReadinessCall(ModuleCall):
                 settings,
                 window=planner_observations.choose_observation_window(params, self._task.variables),
                 places=self._task.read_variable("__dsm_backup_places") or {},
-                typed=self._task.definition.get_variable_manager().extra_vars,
+                extra_vars=self._task.definition.get_variable_manager().extra_vars,
             )
         except DsmError:
             # The plans for the DR nodes have failed in the same way, so the report is not "ready".

@@ -49,7 +49,7 @@ options:
     type: str
     choices: [production, dr, spare, rollback, retired]
     required: true
-  testimony:
+  observations:
     description:
       - State reported by other hosts in this play. The module's action plugin sets it from
         M(kmsops.fortanix_dsm.cluster_info) and M(kmsops.fortanix_dsm.ledger) results that are at most two minutes old.

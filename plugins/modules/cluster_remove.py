@@ -51,7 +51,7 @@ options:
   confirm:
     description:
       - Hostname of the remaining node on which the module runs, exactly as C(hostname) prints it there.
-  testimony:
+  observations:
     description:
       - State reported by other hosts in this play. The module's action plugin sets it. Do not set this option in a
         task.
@@ -103,7 +103,7 @@ def main() -> None:
         also_dead={"type": "list", "elements": "str", "default": []},
         minimum_size={"type": "int", "default": 3},
         extra_args={"type": "list", "elements": "str", "default": []},
-        testimony={"type": "dict"},
+        observations={"type": "dict"},
         **module.build_confirm_spec(),
         **module.build_accept_spec(),
         **module.build_appliance_spec(),

@@ -379,7 +379,7 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     api = restore.build_restored_api_client(params, me.addresses)
     host = _read_restore_target(context, me, fingerprint, api)
     reasons += conflicts
-    reasons += restore_rules.check_restore_target(host, peer_results.read_peer_results(params["testimony"]))
+    reasons += restore_rules.check_restore_target(host, peer_results.read_peer_results(params["observations"]))
     is_recovery = (host.marker or {}).get("purpose") == "recovery"
     reasons += isolation_check.probe_isolation(params["isolation"], me.every_address, is_recovery)
     reasons += restore.check_restore_commands(params, candidates)

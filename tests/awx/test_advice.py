@@ -88,11 +88,15 @@ def test_the_tables_are_those_of_the_kit() -> None:
         assert (workflow.name, workflow.operation) == (given["name"], given["operation"])
         assert {**dict.fromkeys(workflow.required, True), **dict.fromkeys(workflow.optional, False)} == questions
         jobs = [step(name, node) for name, node in STEPS if name.endswith(workflow.name)]
-        variables = {name for run in jobs if run.playbook == workflow.playbook for name in run.typed}
+        variables = {name for run in jobs if run.playbook == workflow.playbook for name in run.extra_vars}
         variables -= {"__dsm_asks_gate", awx_launch.AFTER_RESTORE}
         playbooks = [run.playbook for run in jobs if run.playbook != "report_failover"]
         assert workflow.runs == tuple(dict.fromkeys(playbooks))
-        assert set(workflow.sets) == variables - {*questions, *job("Acme KMS discover").typed, "awx_workflow_job_name"}
+        assert set(workflow.sets) == variables - {
+            *questions,
+            *job("Acme KMS discover").extra_vars,
+            "awx_workflow_job_name",
+        }
 
 
 @pytest.mark.parametrize("check", [False, True])

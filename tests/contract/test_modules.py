@@ -103,7 +103,7 @@ def test_the_table_of_the_action_fits_the_options_of_a_module(name: str) -> None
         return
     handling = module_table.MODULES[name]
     options = constructed(name)["argument_spec"]
-    assert ("testimony" in options) is handling.gets_observations
+    assert ("observations" in options) is handling.gets_observations
     assert set(handling.node_options) <= set(options)
     assert "ca_pem" in options or not handling.gets_api_ca
     assert "store" not in options or handling.kind is not module_table.ModuleKind.UNRELATED

@@ -37,7 +37,7 @@ class Log:
     def state(self) -> ledger_state.EventLogState:
         """The state after all events. To go on from a copy of the state before is faster than to begin again."""
         if self._before is None:
-            return ledger_state.fold_events(self.chain)
+            return ledger_state.replay_events(self.chain)
         before: ledger_state.EventLogState = pickle.loads(pickle.dumps(self._before.state))
         return before.apply(self.chain[-1:])
 

@@ -61,7 +61,7 @@ def test_the_status_the_summary_and_the_page_agree(seed: int) -> None:
     report = report_readiness(world, seen, members)
     problems = read_problems(report["problems"])
     stated = [(problem.code, problem.message) for problem in problems if problem.message]
-    assert len(stated) == len(set(stated)) and problems == sorted(problems, key=lambda problem: problem.harm or 0)
+    assert len(stated) == len(set(stated)) and problems == sorted(problems, key=lambda problem: problem.severity or 0)
     assert stated or report["verdict"] == "ready"
 
     found = {"report": report, "reports": [report]}

@@ -31,7 +31,7 @@ NAMES = {
 }
 RELABEL = {"name": "move the database", "argv": ["move-database", "{node}", "{datacenter}"]}
 #: Private, and in need of systemd. The stories on the lab install the watcher.
-NOT_PLAYED = {"carry_out", "preflight", "quorum_watch", "setup_check", "site_check", "witnesses"}
+NOT_PLAYED = {"carry_out", "preflight", "quorum_watch", "setup_check", "site_check", "peer_query"}
 
 
 def play(site: Site, example: str, *options: str) -> Played:

@@ -133,7 +133,7 @@ def test_every_role_takes_durations_with_units(site: Site) -> None:
         for name, option in yaml.safe_load(path.read_text("utf-8"))["argument_specs"]["main"]["options"].items():
             if option["type"] == "raw" and isinstance(option.get("default"), int):
                 given[name] = f"{option['default']}s"
-    assert {"join_node_approval_interval", "witnesses_connect_timeout"} <= set(given)
+    assert {"join_node_approval_interval", "peer_query_connect_timeout"} <= set(given)
     given.update(dsm_confirm="dr1", dsm_fail_when="never", dsm_keep_history={"daily": 7})
     upkeep = ("verify_backups", "prune_backups", "clean_sources", "report_readiness", "recover_nodes", "cluster_status")
     for playbook in ("prepare_dr_node", *upkeep):

@@ -8,7 +8,7 @@ import pytest
 from guide_site import GuideSite
 from playbook_site import NODES, STORE, Site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold_events
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import replay_events
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
@@ -17,7 +17,7 @@ NAMED = {"dsm_confirm": "dr1", "dsm_attested_by": "Ada"}
 
 def production(site: Site) -> tuple[str, set[str]]:
     """Return the cluster that the event log has as production, and its members."""
-    state = fold_events(ClusterStore.require(str(site.file("store1", STORE))).ledger.chain().events)
+    state = replay_events(ClusterStore.require(str(site.file("store1", STORE))).ledger.chain().events)
     return state.accepted_fingerprint, {one["name"] for one in state.accepted_members}
 
 

@@ -30,7 +30,7 @@ _READ_IN_JOBS = {
     "quorum_watch": ("upkeep/watcher_plan.py",),
     "readiness": ("readiness/readiness_*.py", "observation/store_state.py"),
     "recovery_kit": ("upkeep/kit_plan.py",),
-    "witnesses": ("observation/member_search.py",),
+    "peer_query": ("observation/member_search.py",),
 }
 _FIRST_LINE = "      # `make pages` writes the rest of the description from the table of settings.\n"
 

@@ -99,7 +99,7 @@ def _may_change(call: Call) -> bool:
 
 def _describe_call(call: Call) -> str:
     # These hold whole reports of the hosts, or the text of a page or a program.
-    bulky = ("testimony", "document", "html", "texts", "stdin")
+    bulky = ("observations", "document", "html", "texts", "stdin")
     options = {name: value for name, value in call.args.items() if name not in bulky and not name.startswith("_")}
     login = " as root" if call.become else ""
     return f"{call.module} on {call.host}{login} {json.dumps(options, sort_keys=True)}"

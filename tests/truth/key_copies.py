@@ -144,7 +144,7 @@ class History:
     def back_up(self) -> None:
         """Take a scheduled or a requested backup. Only requested ones record whether a node was a member."""
         self.now += 60
-        folded = ledger_state.fold_events(parse_event_log(b"".join(self.filler.lines)).events).as_dict()
+        folded = ledger_state.replay_events(parse_event_log(b"".join(self.filler.lines)).events).as_dict()
         seen = {"fingerprint": FINGERPRINT, "version": self.production.release}
         seen["nodes"] = [{"name": one.name} for one in self._members()]
         asked = self.chance.random() < 0.5

@@ -48,7 +48,7 @@ def test_the_guide_has_at_most_10000_words_and_the_manual_60000() -> None:
 
 def test_the_guide_uses_the_words_of_its_glossary() -> None:
     prose = re.sub(r"(?s)```.*?```|`.*?`|\]\(.*?\)", "", read_guide())
-    others = r"(?i)\b(?:drill|trial|template|ledger|gate|token|guess|testimony|source|standby|fence|guest)(?:e?s)?\b"
+    others = r"(?i)\b(?:drill|trial|template|ledger|gate|token|guess|observations|source|standby|fence|guest)(?:e?s)?\b"
     assert re.findall(others, prose) == []
 
 

@@ -72,7 +72,7 @@ def build_confirm_spec() -> dict[str, t.Any]:
 def build_confirm_role_spec() -> dict[str, t.Any]:
     """Return the options of the ``confirmed`` doc fragment and its ``role`` variant."""
     role = {"type": "str", "choices": ["production", "dr", "spare", "rollback", "retired"], "required": True}
-    return {**build_confirm_spec(), "host_role": role, "testimony": {"type": "dict"}}
+    return {**build_confirm_spec(), "host_role": role, "observations": {"type": "dict"}}
 
 
 @dataclass(frozen=True)

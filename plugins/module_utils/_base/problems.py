@@ -14,9 +14,9 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .harm import Harm
 from .manual_steps import Action, Condition, ManualStep, When
 from .output.playbook_commands import AnsibleCommand
+from .severity import Severity
 
 Data = t.Mapping[str, t.Any]
 
@@ -111,8 +111,8 @@ class Problem:
     risk: Risk | None
     #: The text that overrides the problem, if the code alone is not enough
     scope: str
-    #: Set if the problem is part of the site's assessment, which is sorted by harm
-    harm: Harm | None
+    #: Set if the problem is part of the site's assessment, which is sorted by severity
+    severity: Severity | None
 
     def __init__(
         self,
@@ -123,9 +123,9 @@ class Problem:
         subject: str = "",
         risk: Risk | None = None,
         scope: str = "",
-        harm: Harm | None = None,
+        severity: Severity | None = None,
     ) -> None:
-        fields = {"subject": subject, "risk": risk, "scope": scope, "harm": harm}
+        fields = {"subject": subject, "risk": risk, "scope": scope, "severity": severity}
         vars(self).update(code=code, message=message, ways=list_ways(ways), **fields)
 
     @classmethod
@@ -138,7 +138,7 @@ class Problem:
             subject=str(data.get("subject") or ""),
             risk=data.get("risk") or (UNCHECKED if data.get("hard") is False else None),
             scope=str(data.get("scope") or ""),
-            harm=Harm(data["rank"]) if data.get("rank") else None,
+            severity=Severity(data["rank"]) if data.get("rank") else None,
         )
 
     def as_dict(self) -> dict[str, t.Any]:
@@ -148,7 +148,9 @@ class Problem:
             "message": self.message,
             **build_fix_fields(self.ways),
             "hard": self.is_hard,
-            **_drop_empty(subject=self.subject, risk=self.risk, scope=self.scope, rank=self.harm and self.harm.value),
+            **_drop_empty(
+                subject=self.subject, risk=self.risk, scope=self.scope, rank=self.severity and self.severity.value
+            ),
         }
 
     @property

@@ -113,11 +113,11 @@ def read_peer_results(raw: t.Mapping[str, t.Any] | None) -> PeerResults | None:
 
     Hosts whose result has an unexpected format are listed in ``unusable`` and otherwise ignored.
     """
-    if not isinstance(raw, dict) or not isinstance(raw.get("witnesses"), dict):
+    if not isinstance(raw, dict) or not isinstance(raw.get("peers"), dict):
         return None
     reports: list[HostReport] = []
     unusable: list[str] = []
-    for host, result in raw["witnesses"].items():
+    for host, result in raw["peers"].items():
         try:
             reports.append(_read_host_report(str(host), result))
         except (KeyError, TypeError, AttributeError):
@@ -180,13 +180,13 @@ def _read_node_identity(entry: t.Mapping[str, t.Any]) -> NodeIdentity:
 def require_peer_results(params: t.Mapping[str, t.Any]) -> PeerResults:
     """Return the results of other hosts in this run.
 
-    :raises Refused: the module was called without its action plugin (code ``TESTIMONY_MISSING``)
+    :raises Refused: the module was called without its action plugin (code ``OBSERVATIONS_MISSING``)
     """
-    observations = read_peer_results(params.get("testimony"))
+    observations = read_peer_results(params.get("observations"))
     if observations is None:
         raise Refused(
             "This module only works through its action plugin, which supplies the state of the other cluster members.",
-            "TESTIMONY_MISSING",
+            "OBSERVATIONS_MISSING",
             "Call it by its fully qualified name (kmsops.fortanix_dsm.<module>) in a play or an ad hoc ansible "
             "command. Do not run it as a script.",
         )

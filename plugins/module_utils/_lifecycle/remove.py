@@ -62,7 +62,7 @@ def require_safe_removal(
 
 def list_former_nodes(context: module.ModuleContext) -> list[frozenset[str]]:
     """Return each former member's names and addresses, as known to this host, its peers and the event log."""
-    observations = peer_results.read_peer_results(context.params["testimony"]) or peer_results.PeerResults()
+    observations = peer_results.read_peer_results(context.params["observations"]) or peer_results.PeerResults()
     log = observations.log
     recorded: list[tuple[str, NodeRecord]] = [(member["name"], member) for member in log.newest_members]
     recorded += [*log.joins.items(), *log.removals.items()]

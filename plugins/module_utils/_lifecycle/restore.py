@@ -87,7 +87,7 @@ def choose_staged_backup(
 ) -> tuple[RestoreCandidate | None, list[Problem], list[dict[str, Any]]]:
     """Return the first usable candidate, its overridden reasons, and the candidates that were skipped."""
     passed_over: list[dict[str, Any]] = []
-    ledger = (params["testimony"] or {}).get("ledger") or {}
+    ledger = (params["observations"] or {}).get("ledger") or {}
     for candidate in candidates:
         reasons = restore_rules.check_candidate(candidate, host, params["expected_version"], ledger.get("cluster_id"))
         standing, accepted = split_by_acceptance(reasons, params["accept"])

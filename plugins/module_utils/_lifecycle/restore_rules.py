@@ -142,7 +142,7 @@ def check_restore_target(host: RestoreTarget, observations: PeerResults | None) 
     """
     if observations is None:
         return Problems.of(
-            "TESTIMONY_MISSING",
+            "OBSERVATIONS_MISSING",
             "no other host reported its state in this play",
             "Call the module by its fully qualified name in a task, so that its action plugin can collect the state "
             "of the other hosts.",

@@ -284,12 +284,12 @@ class ModuleCall:
 
     def _change_cluster(self) -> Data:
         gets_observations = self._handling.gets_observations
-        if gets_observations and "testimony" in self._arguments:
-            remedy = "Omit testimony, and run cluster_info (and ledger) on the required hosts before this task."
-            message = f"testimony is collected from the results of this run and cannot be set. {remedy}"
-            return dict(Refused(message, "TESTIMONY_GIVEN", remedy).as_result(), failed=True, changed=False)
+        if gets_observations and "observations" in self._arguments:
+            remedy = "Omit observations, and run cluster_info (and ledger) on the required hosts before this task."
+            message = f"observations is collected from the results of this run and cannot be set. {remedy}"
+            return dict(Refused(message, "OBSERVATIONS_GIVEN", remedy).as_result(), failed=True, changed=False)
         run_name = call_registry.identify_run(self._task.host)
-        observations = {"testimony": self._cache.build_testimony(run_name)} if gets_observations else {}
+        observations = {"observations": self._cache.build_observations(run_name)} if gets_observations else {}
         try:
             result = self._call(**observations)
         finally:

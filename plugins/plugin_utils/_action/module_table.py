@@ -51,7 +51,7 @@ class ModuleHandling(t.NamedTuple):
 
     kind: ModuleKind
     node_options: t.Mapping[str, str] = {}
-    #: It can destroy data, so it gets the observations of this run in its option ``testimony``.
+    #: It can destroy data, so it gets this run's reports in its option ``observations``.
     gets_observations: bool = False
     #: The result key that holds the seconds spent waiting for DSM during a recovery
     vendor_seconds: str = ""

@@ -142,13 +142,13 @@ class ObservationCache:
         """An identifier for this run, derived from the random name of Ansible's temporary directory."""
         return hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:16]
 
-    def build_testimony(self, run_name: str = "") -> dict[str, t.Any]:
-        """Build the ``testimony`` option from the valid results.
+    def build_observations(self, run_name: str = "") -> dict[str, t.Any]:
+        """Build the ``observations`` option from the valid results.
 
         Results that predate the last change are marked ``outdated``.
         """
         changed = self._changed()
-        found: dict[str, t.Any] = {"witnesses": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
+        found: dict[str, t.Any] = {"peers": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
         found.update(process=run_name or self.process_name, time=time.time())
         for entry in self._entries():
             if not 0 <= self._clock() - entry["at"] <= MAX_AGE:
@@ -158,7 +158,7 @@ class ObservationCache:
             elif entry["kind"] == "health_info":
                 found["health"][entry["host"]] = entry["result"]
             elif entry["kind"] == "cluster_info":
-                found["witnesses"][entry["host"]] = dict(entry["result"], outdated=changed >= entry["at"])
+                found["peers"][entry["host"]] = dict(entry["result"], outdated=changed >= entry["at"])
         return found
 
     def window(self, expires: bool = True, just_observed: bool = False) -> ObservationWindow:

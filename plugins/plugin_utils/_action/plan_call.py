@@ -74,13 +74,13 @@ def make_plan(
     known: t.Mapping[str, t.Any],
     evaluate: Evaluate,
     is_preview: bool,
-    typed: t.Container[str],
+    extra_vars: t.Container[str],
 ) -> dict[str, t.Any]:
     """Return the result of the ``plan`` module, or raise :class:`DsmError`.
 
     :param params: the result of :func:`validate_options`
     :param known: the task's variables
-    :param typed: the names of the variables that were given with ``-e``
+    :param extra_vars: the names of the variables that were given with ``-e``
     """
     settings = Settings(known, evaluate)
     is_first_plan = not params["after"]
@@ -96,7 +96,7 @@ def make_plan(
     params["accept"] = accepted + by_name
     context = ModuleContext(params, is_preview)
     places = evaluate(known.get("__dsm_backup_places", {}))
-    observations = collect_planner_input(context, known, settings, window=window, places=places, typed=typed)
+    observations = collect_planner_input(context, known, settings, window=window, places=places, extra_vars=extra_vars)
     expect_new_store(observations, params["goal"], known)
     planned = build_module_result(run_planner(context, observations), context)
     for after in (planned["progress"], planned["round"]["after"]):

@@ -12,12 +12,12 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.harm import Harm
 from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_prepare_command, build_rehearse_command
 from ...module_utils._base.problems import Problem, Way, capitalise
+from ...module_utils._base.severity import Severity
 from ...module_utils._drills.running_rehearsals import find_running_rehearsals
 from .._plan import host_kinds
-from .._plan.next_steps.work import Kind, Work, is_emergency, is_start_forbidden, select_next_work, sort_by_harm
+from .._plan.next_steps.work import Kind, Work, is_emergency, is_start_forbidden, select_next_work, sort_by_severity
 from .checks import (
     backups,
     decryption,
@@ -121,15 +121,17 @@ def _extends(command: AnsibleCommand, other: AnsibleCommand) -> bool:
 
 
 def _rank_fact(fact: Fact) -> tuple[int, int]:
-    return -ORDER.index(read_state(fact)), fact.harm if isinstance(fact, Finding) else 0
+    return -ORDER.index(read_state(fact)), fact.severity if isinstance(fact, Finding) else 0
 
 
 def _list_problems(assessment: Assessment) -> list[Problem]:
     """Add the findings to the planner's open work, without repeating a fact or a command."""
     problems = list(assessment.known.site_problems)
-    is_interrupted = is_start_forbidden(problems) or any(problem.harm is Harm.NO_SERVICE for problem in problems)
+    is_interrupted = is_start_forbidden(problems) or any(
+        problem.severity is Severity.NO_SERVICE for problem in problems
+    )
     must_wait = is_interrupted or assessment.known.find_site_problem(Kind.UNFINISHED_MOVE, Kind.UNFINISHED_UPGRADE)
-    for finding in sort_by_harm(fact for fact in assessment.facts if isinstance(fact, Finding)):
+    for finding in sort_by_severity(fact for fact in assessment.facts if isinstance(fact, Finding)):
         if finding.same_as:
             continue
         ways = assessment.list_ways(finding)
@@ -138,8 +140,8 @@ def _list_problems(assessment: Assessment) -> list[Problem]:
         if must_wait or finding.resolved_by or is_offered:
             ways = ()
         sentence = _format_sentence(finding)
-        problems.append(Problem(finding.code, sentence, ways, subject=finding.subject, harm=finding.harm))
-    return sort_by_harm(problems)
+        problems.append(Problem(finding.code, sentence, ways, subject=finding.subject, severity=finding.severity))
+    return sort_by_severity(problems)
 
 
 def _format_sentence(finding: Finding) -> str:

@@ -12,8 +12,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ...module_utils._base.harm import Harm
 from ...module_utils._base.problems import Fix, Problem
+from ...module_utils._base.severity import Severity
 
 #: The states of the report's facts, from the best to the worst, and the verdict that each leads to
 GOOD, AT_RISK, BAD = "good", "at_risk", "bad"
@@ -51,7 +51,7 @@ class Assurance(t.NamedTuple):
 class Finding(Problem):
     """A problem that lowers the readiness verdict. Without a subject, it concerns the cluster."""
 
-    harm: Harm
+    severity: Severity
     #: BAD if the finding rules out a recovery
     state: str
     evidence: Evidence
@@ -63,7 +63,7 @@ class Finding(Problem):
     def __init__(
         self,
         code: str,
-        harm: Harm,
+        severity: Severity,
         message: str,
         ways: Fix,
         *,
@@ -75,8 +75,8 @@ class Finding(Problem):
     ) -> None:
         if state == BAD:
             # Anything that rules out a recovery is at least as harmful as having no DR node.
-            harm = min(harm, Harm.NO_DR_NODE)
-        super().__init__(code, message, ways, subject=subject, harm=harm)
+            severity = min(severity, Severity.NO_DR_NODE)
+        super().__init__(code, message, ways, subject=subject, severity=severity)
         vars(self).update(state=state, evidence=evidence, same_as=same_as, resolved_by=same_as or resolved_by)
 
 
@@ -84,9 +84,9 @@ Fact = Finding | Assurance
 Facts = t.Iterator[Fact]
 
 
-def adopt_problem(problem: Problem, harm: Harm, subject: str = "", source: str = OBSERVED) -> Finding:
+def adopt_problem(problem: Problem, severity: Severity, subject: str = "", source: str = OBSERVED) -> Finding:
     """Return a problem that other code has found as a risk to a recovery."""
-    return Finding(problem.code, harm, problem.message, problem.ways, subject=subject, evidence=Evidence(source))
+    return Finding(problem.code, severity, problem.message, problem.ways, subject=subject, evidence=Evidence(source))
 
 
 def read_state(fact: Fact) -> str:

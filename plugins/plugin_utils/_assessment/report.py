@@ -36,7 +36,7 @@ def build_report(assessment: Assessment) -> Data:
     backup = known.chosen_backup
     not_checked = {stored["id"]: str(stored.get("not_checked") or "") for stored in known.backups}
     recovery_time = estimate_recovery_time(known)
-    follow_ups = sorted(assessment.follow_ups, key=lambda fact: fact.harm if isinstance(fact, Finding) else 0)
+    follow_ups = sorted(assessment.follow_ups, key=lambda fact: fact.severity if isinstance(fact, Finding) else 0)
     newest = list_backups_newest_first(known.site_with_backups)[:LISTED]
     return {
         "format": 1,

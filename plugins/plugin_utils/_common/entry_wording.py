@@ -43,14 +43,14 @@ def word_entry(entry: Entry) -> list[Clause]:
 
 def format_cause(problem: Problem) -> str:
     """Return a problem without its fix. A finding of the assessment is a sentence, and any other has its code."""
-    if problem.harm or not problem.code:
+    if problem.severity or not problem.code:
         return problem.message
     return f"{problem.code}: {problem.message.rstrip('.')}."
 
 
 def word_fix(problem: Problem) -> list[Clause]:
     """Return a problem's labelled fix. The assessment selects the ways of its own findings for ``Next`` instead."""
-    if problem.harm or not problem.ways:
+    if problem.severity or not problem.ways:
         return []
     first, *others = [clause for way in problem.ways for clause in word_entry(way)]
     return [first._replace(text=f"Fix: {first.text}"), *others]

@@ -66,7 +66,7 @@ class RunInvocation:
     files: list[str] = field(default_factory=list)
     from_files: dict[str, t.Any] = field(default_factory=dict)
     #: the variables whose values come from other ``-e`` options
-    typed: dict[str, t.Any] = field(default_factory=dict)
+    extra_vars: dict[str, t.Any] = field(default_factory=dict)
     dr_node: str = HOST
     #: the names that this site has for groups, by their usual names
     group_names: dict[str, str] = field(default_factory=dict)
@@ -83,12 +83,12 @@ class RunInvocation:
         shown = _select_showable_variables(self)
         if self.has_started_over:
             shown = {name: value for name, value in shown.items() if name not in awx_launch.WIPE_ANSWERS}
-        return awx_launch.AwxJob(self.template, self.playbook, self.typed, shown, self.has_failed)
+        return awx_launch.AwxJob(self.template, self.playbook, self.extra_vars, shown, self.has_failed)
 
     @property
     def has_started_over(self) -> bool:
         """Whether ``dsm_start_over`` has taken effect. A rerun must omit it, or it would wipe the new cluster."""
-        asked = format_value({**self.from_files, **self.typed}.get("dsm_start_over"))
+        asked = format_value({**self.from_files, **self.extra_vars}.get("dsm_start_over"))
         return self.created and asked.lower() not in ("", "0", "false", "no", "off")
 
     def note_variables(self, given: t.Mapping[str, t.Any], file: str = "") -> None:
@@ -97,9 +97,9 @@ class RunInvocation:
         if file:
             self.files.append(file)
             self.from_files.update(given)
-            self.typed = {name: value for name, value in self.typed.items() if name not in given}
+            self.extra_vars = {name: value for name, value in self.extra_vars.items() if name not in given}
         else:
-            self.typed.update(given)
+            self.extra_vars.update(given)
 
 
 def _restore_typed_time(value: t.Any) -> t.Any:
@@ -137,7 +137,7 @@ def _is_plain(value: t.Any) -> bool:
 
 def describe_omitted_options(start: RunInvocation) -> str:
     """Return a reminder about omitted options, if any. None is needed in AWX, where templates supply the secrets."""
-    hidden = [name for name, value in start.typed.items() if not may_be_shown(name, value)]
+    hidden = [name for name, value in start.extra_vars.items() if not may_be_shown(name, value)]
     if not hidden or start.template:
         return ""
     # Ansible splits a value at its blanks, so an unknown name may be a piece of a secret.
@@ -200,8 +200,8 @@ def merge_variables(values: t.Mapping[str, t.Any], more: t.Mapping[str, t.Any]) 
 
 
 def _select_showable_variables(start: RunInvocation) -> dict[str, t.Any]:
-    spent = awx_launch.WIPE_ANSWERS if start.typed.get(awx_launch.AFTER_RESTORE) else ()
-    return {name: value for name, value in start.typed.items() if may_be_shown(name, value) and name not in spent}
+    spent = awx_launch.WIPE_ANSWERS if start.extra_vars.get(awx_launch.AFTER_RESTORE) else ()
+    return {name: value for name, value in start.extra_vars.items() if may_be_shown(name, value) and name not in spent}
 
 
 def _build_rerun_variables(start: RunInvocation, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
@@ -233,7 +233,7 @@ def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapp
     }
     # An empty value cancels a decision that came from a file.
     carried.update({name: "" for name, value in start.from_files.items() if is_decision_variable(name) and value})
-    backup = {**start.from_files, **start.typed}.get("dsm_backup_id")
+    backup = {**start.from_files, **start.extra_vars}.get("dsm_backup_id")
     if playbook == "fail_over" and backup:
         # The chosen backup is carried over.
         carried["dsm_backup_id"] = re.sub(r"(?<=\d) (?=\d)", "T", str(backup)).replace(" ", "")
@@ -260,6 +260,6 @@ def _select_lasting_answers(start: RunInvocation) -> dict[str, t.Any]:
 
 def _drop_unanswered_questions(start: RunInvocation, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Remove empty survey answers from the variables. A secret that was deliberately cleared is kept."""
-    empty = [name for name, value in values.items() if value == "" and start.typed.get(name) == ""]
+    empty = [name for name, value in values.items() if value == "" and start.extra_vars.get(name) == ""]
     unanswered = [name for name in empty if _find_repeat_rule(name) is not RepeatRule.HIDDEN]
     return {name: value for name, value in values.items() if name not in unanswered}

@@ -50,7 +50,7 @@ class _FailedJob(t.NamedTuple):
     @classmethod
     def from_run(cls, run: RunNotes, fields: SummaryFields) -> _FailedJob:
         names = ("playbook", "template", "check", "dr_node", "unneeded")
-        return cls(fields, {**{name: getattr(run, name) for name in names}, "typed": run.awx_job.shown})
+        return cls(fields, {**{name: getattr(run, name) for name in names}, "extra_vars": run.awx_job.shown})
 
     @classmethod
     def from_artefact(cls, text: str) -> _FailedJob:
@@ -63,9 +63,9 @@ class _FailedJob(t.NamedTuple):
 
     def adopt(self, report: RunNotes) -> RunNotes:
         """Return the report's run as if it were this job, so that a rerun repeats this job and not the report."""
-        of_workflow = {name: report.typed.get(name) for name in ("awx_workflow_job_name", awx_launch.PRESET)}
+        of_workflow = {name: report.extra_vars.get(name) for name in ("awx_workflow_job_name", awx_launch.PRESET)}
         run = replace(report, **self.invocation)
-        return replace(run, typed={**run.typed, **of_workflow})
+        return replace(run, extra_vars={**run.extra_vars, **of_workflow})
 
 
 def add_awx_names(given: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
@@ -138,7 +138,7 @@ def _select_failure_fields(run: RunNotes, fields: SummaryFields) -> SummaryField
 
 def _choose_verdict(run: RunNotes, fields: SummaryFields) -> str:
     """Return the outcome on one line."""
-    if run.has_failed and run.typed.get("__dsm_asks_gate"):
+    if run.has_failed and run.extra_vars.get("__dsm_asks_gate"):
         return "The data loss check stopped the workflow."
     sentences = [_read_first_line(fields.result)]
     if _is_workflow_report(run) and fields.clients:
@@ -168,7 +168,7 @@ def _build_workflow_artefacts(run: RunNotes) -> dict[str, str]:
     if run.playbook == "fail_over" and not is_only_planned:
         artefacts[_DATA_LOSS] = run.last_plan.data_loss
         # Once clients are served, the data loss check has nothing left to confirm.
-        if not run.typed.get("dsm_open_service"):
+        if not run.extra_vars.get("dsm_open_service"):
             artefacts[_ACCEPTED_LOSS] = run.last_plan.accepted_loss
     return artefacts
 
@@ -189,8 +189,8 @@ def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSumma
         )
     )
     fields = move_fixes_to_steps(add_unreachable_hosts(run, failed, fields))
-    if run.typed.get(_FAILURE):
-        job = _FailedJob.from_artefact(run.typed[_FAILURE])
+    if run.extra_vars.get(_FAILURE):
+        job = _FailedJob.from_artefact(run.extra_vars[_FAILURE])
         fields = job.fields.extended(fields)
         fields = fields._replace(warning=[entry for entry in fields.warning if entry not in fields.error])
         run = job.adopt(run)
@@ -204,8 +204,8 @@ def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSumma
 
 def _describe_launcher(run: RunNotes) -> str:
     """Return who launched the workflow. The name in its survey is not verified."""
-    user = format_person(run.typed.get("awx_user_name"))
-    named = format_person(run.typed.get("dsm_accepted_by") or run.typed.get("dsm_attested_by"))
+    user = format_person(run.extra_vars.get("awx_user_name"))
+    named = format_person(run.extra_vars.get("dsm_accepted_by") or run.extra_vars.get("dsm_attested_by"))
     launch = f"AWX user {user} launched this workflow." if user else "This workflow was not launched by an AWX user."
     if not named:
         return f"{launch} Its survey contains no name."
@@ -213,4 +213,4 @@ def _describe_launcher(run: RunNotes) -> str:
 
 
 def _read_artefact(run: RunNotes, name: str) -> tuple[str, ...]:
-    return list_entries(run.typed.get(name))
+    return list_entries(run.extra_vars.get(name))

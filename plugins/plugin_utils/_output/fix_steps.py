@@ -91,7 +91,7 @@ def _is_override(entry: Entry) -> bool:
 
 def _select_problems(entries: t.Iterable[Entry]) -> list[Problem]:
     """Return the run's own problems. The assessment selects the next steps for its findings itself."""
-    return [entry for entry in entries if isinstance(entry, Problem) and not entry.harm]
+    return [entry for entry in entries if isinstance(entry, Problem) and not entry.severity]
 
 
 def _abbreviate(entries: t.Sequence[Entry]) -> list[Entry]:

@@ -172,7 +172,7 @@ def _describe_no_changes(run: RunNotes) -> str:
 
 
 def _serialise_entry(run: RunNotes, entry: Entry) -> dict[str, t.Any]:
-    is_finding = isinstance(entry, Problem) and bool(entry.harm)
+    is_finding = isinstance(entry, Problem) and bool(entry.severity)
     ways = [] if is_finding else list_entry_ways([entry])
     own = entry.as_dict() if isinstance(entry, Problem) else {}
     return {**own, "text": word_entry(entry)[0].text, "ways": [_serialise_way(run, way) for way in ways]}

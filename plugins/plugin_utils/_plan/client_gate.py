@@ -75,7 +75,7 @@ def find_unapproved_loss(
 
 def read_allowed_loss(restored: Backup, site: Site) -> float:
     """Return how many seconds of data a failover may lose without confirmation."""
-    if site.target_is_typed:
+    if site.target_is_extra_var:
         return site.literal_target
     # Omitting the option on a rerun must not relax a stricter target from an earlier command.
     earlier_targets = [limit for limit in site.noted_limits if limit.name == "target"]

@@ -351,7 +351,7 @@ class Site(t.NamedTuple):
     canary_problems: tuple[Problem, ...] = ()  # why the canary could not be written or checked
     target_data_loss: float = TARGET_WITHOUT_SCHEDULE  # seconds
     allows_no_loss: bool = False  # the RPO target is 0, which only the client gate takes literally
-    target_is_typed: bool = False  # the RPO target comes from -e, so the next command may omit it
+    target_is_extra_var: bool = False  # the RPO target comes from -e, so the next command may omit it
     noted_limits: tuple[NotedLimit, ...] = ()  # the latest limit of each name
     now: float | None = None  # None if the caller has no clock
     run_began: float | None = None  # None stands for ``now``

@@ -77,7 +77,7 @@ def list_omitted_settings(run: RunInvocation, command: JobCommand) -> list[str]:
     """Return the names of this run's command-line variables and Ansible settings that are not passed on to the jobs."""
     received = _read_extra_variables(command.options)
     options = set()
-    for name, value in run.typed.items():
+    for name, value in run.extra_vars.items():
         # Jobs get an empty value in place of a decision, such as dsm_accept.
         is_cleared = received.get(name) == "" and value not in ("", None)
         is_received = name in received and not is_cleared

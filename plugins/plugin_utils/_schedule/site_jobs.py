@@ -78,7 +78,7 @@ def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJo
         return next(filter(None, (settings.value_for(host, name) for host in (store, *members))), "")
 
     mail_to = find_value("dsm_mail_to")
-    if "dsm_mail_to" in run.typed and str(mail_to).endswith(","):
+    if "dsm_mail_to" in run.extra_vars and str(mail_to).endswith(","):
         cut_off = f"dsm_mail_to is cut off after {mail_to} because Ansible splits -e at spaces"
         reasons.append(Problem("VARIABLE_INVALID", cut_off, "separate the addresses with commas, without spaces"))
     try:
@@ -117,7 +117,7 @@ def check_recipients(recipients: t.Sequence[str]) -> list[Problem]:
 
 def _read_heartbeat(settings: Settings, store: str, run: RunInvocation) -> Heartbeat:
     """Check the heartbeat URL in the store's variables, in the same way as ``report_readiness``."""
-    if _HEARTBEAT_URL in run.typed:
+    if _HEARTBEAT_URL in run.extra_vars:
         return Heartbeat.TYPED
     url = settings.read_for_host(store, [_HEARTBEAT_URL]).get(_HEARTBEAT_URL)
     if settings.check_values(store, [_HEARTBEAT_URL]) or check_variable_value(_HEARTBEAT_URL, url):
@@ -136,7 +136,7 @@ def _read_second_store(settings: Settings, store: str, run: RunInvocation) -> Se
 
     def has_timer(host: str, job: str) -> bool:
         timers = settings.read_for_host(host, [_SECOND_STORE_TIMERS]).get(_SECOND_STORE_TIMERS)
-        if _SECOND_STORE_TIMERS in run.typed or not isinstance(timers, list):
+        if _SECOND_STORE_TIMERS in run.extra_vars or not isinstance(timers, list):
             return False
         return any(isinstance(timer, t.Mapping) and timer.get("job") == TIMERS[job] for timer in timers)
 
@@ -149,7 +149,7 @@ def _find_forbidden_jobs(settings: Settings, store: str, run: RunInvocation) -> 
 
     A permission given for a single run does not count, because a job would keep using it for years.
     """
-    for_this_run = {*run.typed, *filter(is_decision_variable, run.from_files)}
+    for_this_run = {*run.extra_vars, *filter(is_decision_variable, run.from_files)}
 
     def read_lasting(host: str, name: str) -> t.Any:
         return None if name in for_this_run else settings.read_for_host(host, [name]).get(name)

@@ -36,16 +36,16 @@ def check_extra_variables(
     def read(name: str) -> t.Any:
         return host_variables.evaluate_variables(task_vars if name in of_playbook else known, [name]).get(name)
 
-    typed = value_origins.list_typed_names(hostvars)
+    extra_vars = value_origins.list_extra_var_names(hostvars)
     # YAML reads {name:value}, without a space, as a name that has no value.
-    unassigned = [name for name in typed if ":" in name]
+    unassigned = [name for name in extra_vars if ":" in name]
     stray = mistyped_names.check_stray_words(" ".join([str(read(STRAY_WORDS) or ""), *unassigned]))
     if stray:
         return [reason.as_dict() for reason in stray]
 
-    found = mistyped_names.find_mistyped_options(typed, read, deletes_backups)
-    found += mistyped_names.find_mistyped_choices([str(name) for name in known if name not in typed], read)
-    found += mistyped_names.find_mistyped_decisions([name for name in of_playbook if name not in typed], read)
+    found = mistyped_names.find_mistyped_options(extra_vars, read, deletes_backups)
+    found += mistyped_names.find_mistyped_choices([str(name) for name in known if name not in extra_vars], read)
+    found += mistyped_names.find_mistyped_decisions([name for name in of_playbook if name not in extra_vars], read)
     overrides = parse_accepted_codes(accepted)
     standing = [one for one in dict.fromkeys(found) if one.token not in overrides]
     if not standing:

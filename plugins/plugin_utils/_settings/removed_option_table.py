@@ -177,7 +177,6 @@ _SUFFIXES = {
     "source_clean": _map_suffixes(
         "cluster_id run_id store_path", keep="dsm_source_clean_keep", older_than="dsm_source_clean_older_than"
     ),
-    "witnesses": _map_suffixes("cluster_id kubeconfig node_api_ca service_name store_path"),
 }
 #: role -> option -> the variable that replaces it
 REMOVED_OPTIONS = {

@@ -95,7 +95,7 @@ def read_unevaluated_variables(hostvars: t.Any, host: str) -> Variables:
     return {}
 
 
-def list_typed_names(hostvars: t.Any) -> list[str]:
+def list_extra_var_names(hostvars: t.Any) -> list[str]:
     """Return the names of the variables that were given with ``-e``, which includes AWX's own and survey answers."""
     sources = _find_sources(hostvars)
     return [] if sources is None else [str(name) for name in sources.extra_vars]

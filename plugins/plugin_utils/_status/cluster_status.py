@@ -11,10 +11,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.harm import Harm
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.tables import format_hosts
 from ...module_utils._base.problems import Problem, Way
+from ...module_utils._base.severity import Severity
 from .._assessment.assessment import read_problems
 from .._common.entry_wording import format_entry
 from .._common.summary_fields import BAD, CAUTION, GOOD, Entry, SummaryFields
@@ -27,7 +27,7 @@ from .._plan.next_steps.work import (
     list_cautions,
     list_next_ways,
     select_next_work,
-    sort_by_harm,
+    sort_by_severity,
 )
 from . import status, status_report
 from .node_work import add_node_problems, list_node_problems
@@ -46,9 +46,9 @@ _STATE_WORDS = {
     status.DOWN: "DOWN",
     status.UNKNOWN: "UNKNOWN",
 }
-_EMERGENCIES: dict[Harm | None, str] = {
-    Harm.TWO_CLUSTERS: "Hosts of another cluster are running alongside production.",
-    Harm.NO_SERVICE: "Clients may be without service.",
+_EMERGENCIES: dict[Severity | None, str] = {
+    Severity.TWO_CLUSTERS: "Hosts of another cluster are running alongside production.",
+    Severity.NO_SERVICE: "Clients may be without service.",
 }
 
 
@@ -119,11 +119,11 @@ def _declare_nodes(hosts: t.Iterable[str], hostvars: HostVariables) -> list[stat
 def _add_urgent_step(items: list[Problem], urgent: str) -> list[Problem]:
     if not urgent:
         return items
-    return sort_by_harm([*items, build_work(Kind.URGENT, Harm.NO_SERVICE, (), "", urgent)])
+    return sort_by_severity([*items, build_work(Kind.URGENT, Severity.NO_SERVICE, (), "", urgent)])
 
 
 def _find_emergency(items: t.Sequence[Problem]) -> Problem | None:
-    """Return the worst emergency that the run has observed. The harm of ``cluster_status_urgent`` is unknown."""
+    """Return the worst emergency that the run has observed. The severity of ``cluster_status_urgent`` is unknown."""
     return next((work for work in items if is_emergency(work) and work.code != Kind.URGENT), None)
 
 
@@ -134,7 +134,7 @@ def _describe_result(found: ClusterStatus, items: t.Sequence[Problem]) -> list[s
     if not emergency or not found.is_writable:
         return [of_nodes]
     hosts = format_hosts(node.name for node in found.nodes)
-    return [f"ACTION NEEDED. {_EMERGENCIES[emergency.harm]}", f"The cluster on {hosts} is {of_nodes}"]
+    return [f"ACTION NEEDED. {_EMERGENCIES[emergency.severity]}", f"The cluster on {hosts} is {of_nodes}"]
 
 
 def _rate_status(found: ClusterStatus, items: t.Sequence[Problem]) -> str:

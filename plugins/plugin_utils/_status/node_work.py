@@ -13,16 +13,16 @@ import shlex
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.harm import Harm
 from ...module_utils._base.manual_steps import Condition, When
 from ...module_utils._base.output.playbook_commands import HOST, AnsibleCommand, build_command
 from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._base.problems import Problem, Way
+from ...module_utils._base.severity import Severity
 from ...module_utils._cluster import quorum
 from .._plan.next_steps import work
 from .._plan.next_steps.common_ways import NEW_HOST, build_replace_command
 from .._plan.next_steps.outages import build_restart_way
-from .._plan.next_steps.work import Kind, build_work, is_start_forbidden, list_cautions, sort_by_harm
+from .._plan.next_steps.work import Kind, build_work, is_start_forbidden, list_cautions, sort_by_severity
 from .layout_report import format_name_list
 from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, ClusterStatus, NodeFinding, NodeStatus
 from .status_findings import (
@@ -38,12 +38,12 @@ from .status_findings import (
 _KEEP_NODES = "Do not remove any nodes."
 _CHECK_CONNECTION = "check this controller's network connection, including any VPN"
 _LOOK_AGAIN = build_work(
-    Kind.UNDETERMINED, Harm.CHORE, (), "", Way("check the rest of the site", build_command("cluster_status"))
+    Kind.UNDETERMINED, Severity.CHORE, (), "", Way("check the rest of the site", build_command("cluster_status"))
 )
 
 
 def add_node_problems(of_site: t.Sequence[Problem], found: ClusterStatus) -> list[Problem]:
-    """Return the site's problems together with those of its nodes, sorted by harm.
+    """Return the site's problems together with those of its nodes, sorted by severity.
 
     The health checks are more recent, so they decide whether nodes are down. The site's assessment decides what to do
     about it, because the planner has checked its steps.
@@ -54,7 +54,7 @@ def add_node_problems(of_site: t.Sequence[Problem], found: ClusterStatus) -> lis
         return [*of_nodes, _LOOK_AGAIN]
     superseded = [*work.NODES_DOWN, *(problem.code for problem in of_nodes)]
     remaining = [problem for problem in of_site if problem.code not in superseded]
-    return sort_by_harm([*remaining, *(_apply_planned_steps(problem, of_site) for problem in of_nodes)])
+    return sort_by_severity([*remaining, *(_apply_planned_steps(problem, of_site) for problem in of_nodes)])
 
 
 def _apply_planned_steps(problem: Problem, of_site: t.Sequence[Problem]) -> Problem:
@@ -63,23 +63,25 @@ def _apply_planned_steps(problem: Problem, of_site: t.Sequence[Problem]) -> Prob
         return problem
     if planned := next((other for other in of_site if other.code == problem.code), None):
         cautions = dict.fromkeys(list_cautions([planned, problem]))
-        harm = planned.harm or Harm.NO_SERVICE
+        severity = planned.severity or Severity.NO_SERVICE
         forbids_start = is_start_forbidden([planned])
-        return build_work(problem.code, harm, [problem.subject], problem.message, planned.ways, cautions, forbids_start)
+        return build_work(
+            problem.code, severity, [problem.subject], problem.message, planned.ways, cautions, forbids_start
+        )
     if is_start_forbidden(of_site) or any(other.code in work.MEMBERSHIP_CHANGES for other in of_site):
-        return Problem(problem.code, problem.message, subject=problem.subject, harm=problem.harm)
+        return Problem(problem.code, problem.message, subject=problem.subject, severity=problem.severity)
     return problem
 
 
 def list_node_problems(found: ClusterStatus) -> list[Problem]:
-    """Return a cluster's problems, sorted by harm. The list is empty if all nodes are healthy."""
+    """Return a cluster's problems, sorted by severity. The list is empty if all nodes are healthy."""
     problems = [*_list_changed_labels(found), *_list_state_problems(found)]
     if not found.is_writable:
         # If most hosts are down, no repair on the others can bring the quorum back, so starting them comes first.
         if _has_running_majority(found):
-            problems = [replace(problem, harm=Harm.NO_SERVICE) for problem in problems]
+            problems = [replace(problem, severity=Severity.NO_SERVICE) for problem in problems]
         problems += _list_missing_labels(found)
-    return sort_by_harm([*_list_connection_problems(found), *problems])
+    return sort_by_severity([*_list_connection_problems(found), *problems])
 
 
 def _has_running_majority(found: ClusterStatus) -> bool:
@@ -98,7 +100,7 @@ def _list_connection_problems(found: ClusterStatus) -> list[Problem]:
         message, check = f"{found.cut_off} has no connection to the nodes.", f"check {found.cut_off}'s network"
     else:
         return []
-    return [build_work(Kind.OWN_CONNECTION, Harm.NO_SERVICE, (), message, check)]
+    return [build_work(Kind.OWN_CONNECTION, Severity.NO_SERVICE, (), message, check)]
 
 
 def _list_state_problems(found: ClusterStatus) -> list[Problem]:
@@ -108,7 +110,9 @@ def _list_state_problems(found: ClusterStatus) -> list[Problem]:
         return _list_degraded_cluster_problems(found)
     if found.state == UNKNOWN and found.problems:
         message = f"{found.problems[0].rstrip('.')}."
-        return [build_work(Kind.NODE_FAULT, Harm.NO_SERVICE, (), message, "fix this error, then rerun cluster_status")]
+        return [
+            build_work(Kind.NODE_FAULT, Severity.NO_SERVICE, (), message, "fix this error, then rerun cluster_status")
+        ]
     if _may_have_quorum(found):
         return [*list_node_faults(found.nodes), *_list_down_members(found)]
     return [*list_node_faults(found.nodes), _describe_lost_quorum(found)]
@@ -140,7 +144,7 @@ def _list_degraded_cluster_problems(found: ClusterStatus) -> list[Problem]:
         )
         repair = WAIT_FOR_NODES._replace(text=f"repair the network between the data centres, {WAIT_FOR_NODES.text}")
         hosts = [node.name for node in without_quorum]
-        return [build_work(Kind.NODE_FAULT, Harm.NO_MARGIN, hosts, message, repair, [_KEEP_NODES]), *problems]
+        return [build_work(Kind.NODE_FAULT, Severity.NO_MARGIN, hosts, message, repair, [_KEEP_NODES]), *problems]
     if not problems:
         message = "All nodes are responding, but some database replicas are not."
         return [build_fault((), message, ["check the database with nodetool status", WAIT_FOR_NODES])]
@@ -180,7 +184,7 @@ def _list_down_members(found: ClusterStatus) -> list[Problem]:
     replacement = Way(f"replace {hosts[0]}", command, condition=Condition(When.BEYOND_REPAIR, hosts))
     verb = "is" if len(hosts) == 1 else "are"
     message = f"{len(hosts)} of {len(found.nodes)} production nodes {verb} down or unreachable."
-    return [build_work(Kind.MEMBER_DOWN, Harm.NO_MARGIN, hosts, message, [build_restart_way(hosts), replacement])]
+    return [build_work(Kind.MEMBER_DOWN, Severity.NO_MARGIN, hosts, message, [build_restart_way(hosts), replacement])]
 
 
 def _describe_lost_quorum(found: ClusterStatus) -> Problem:
@@ -191,7 +195,7 @@ def _describe_lost_quorum(found: ClusterStatus) -> Problem:
         message = f"{len(responding)} of {total} nodes are responding, but the database has no global quorum."
         first = responding[0]
         check = Way(f"on {first.name}, check nodetool status and the database pods", shell=list_pod_commands(first))
-        return build_work(Kind.NODE_FAULT, Harm.NO_SERVICE, (), message, check, [_KEEP_NODES])
+        return build_work(Kind.NODE_FAULT, Severity.NO_SERVICE, (), message, check, [_KEEP_NODES])
 
     cautions = [_KEEP_NODES]
     if found.working(READ_ONLY):
@@ -206,7 +210,9 @@ def _describe_lost_quorum(found: ClusterStatus) -> Problem:
         ways.insert(0, build_restart_way(hosts))
         is_certain = all(node.works == DOWN for node in found.nodes if node.name in hosts)
         state = f"{len(hosts)} of {total} production nodes are {'down' if is_certain else 'down or unreachable'}"
-    return build_work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, f"{state}; writes require {found.needed}.", ways, cautions)
+    return build_work(
+        Kind.OUTAGE, Severity.NO_SERVICE, hosts, f"{state}; writes require {found.needed}.", ways, cautions
+    )
 
 
 # -- data centre labels ------------------------------------------------------------------------------------------------
@@ -232,7 +238,7 @@ def _list_missing_labels(found: ClusterStatus) -> list[Problem]:
     if not message:
         return []
     label = "when writes work again, label the nodes with label_datacenters"
-    return [build_work(Kind.NODE_FAULT, Harm.CHORE, (), message, label)]
+    return [build_work(Kind.NODE_FAULT, Severity.CHORE, (), message, label)]
 
 
 def _explain_missing_reads(nodes: t.Sequence[NodeStatus]) -> str:

@@ -68,7 +68,7 @@ def build_work_fields(reported: t.Iterable[Problem], selected: t.Sequence[Proble
         is_error = is_emergency(problem) and problem.code not in _IN_PROGRESS
         if problem.message:
             (errors if is_error else warnings).append(
-                Problem(problem.code, problem.message, subject=problem.subject, harm=problem.harm)
+                Problem(problem.code, problem.message, subject=problem.subject, severity=problem.severity)
             )
     warnings += list_cautions(selected)
     return SummaryFields().extended(SummaryFields(error=errors, warning=warnings, next=list_next_ways(selected)))

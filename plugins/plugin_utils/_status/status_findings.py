@@ -9,9 +9,9 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ...module_utils._base.harm import Harm
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.problems import Fix, Problem, Way
+from ...module_utils._base.severity import Severity
 from .._plan.next_steps.work import Kind
 from .layout_report import format_name_list
 from .status import NodeFinding, NodeStatus
@@ -22,7 +22,7 @@ WAIT_FOR_NODES = Way("then wait for the nodes to rejoin", build_command("recover
 def build_fault(nodes: t.Sequence[NodeStatus], message: str, ways: Fix = ()) -> Problem:
     """Return a problem that only the health checks can detect."""
     subject = ",".join(node.name for node in nodes)
-    return Problem(Kind.NODE_FAULT.value, message, ways, subject=subject, harm=Harm.NO_MARGIN)
+    return Problem(Kind.NODE_FAULT.value, message, ways, subject=subject, severity=Severity.NO_MARGIN)
 
 
 def format_node_names(nodes: t.Sequence[NodeStatus]) -> str:

@@ -22,21 +22,21 @@
 
     - name: Gather the cluster state from the members
       ansible.builtin.include_role:
-        name: kmsops.fortanix_dsm.witnesses
+        name: kmsops.fortanix_dsm.peer_query
         rolespec_validate: false
       vars:
-        witnesses_members: "{{ backup_parts_members }}"
-        witnesses_one_is_enough: true
+        peer_query_members: "{{ backup_parts_members }}"
+        peer_query_one_is_enough: true
       when: "'dsm_escrow_recipients' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list | length > 0"
 
     - name: Read the certificates and the secrets bundle, and check config.yaml on a member
       kmsops.fortanix_dsm.escrow_inspection:
         members: "{{ backup_parts_members }}"
-        member: "{{ witnesses_member | default(omit) }}"
-        fingerprint: "{{ witnesses_cluster.fingerprint | default(omit) }}"
+        member: "{{ peer_query_member | default(omit) }}"
+        fingerprint: "{{ peer_query_cluster.fingerprint | default(omit) }}"
         store: "{{ backup_parts_store }}"
         directory: "{{ backup_parts_directory }}"
-      delegate_to: "{{ witnesses_member | default(inventory_hostname, true) }}"
+      delegate_to: "{{ peer_query_member | default(inventory_hostname, true) }}"
       no_log: true
       register: __backup_parts_planned
 

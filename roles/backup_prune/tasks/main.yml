@@ -28,12 +28,12 @@
 
     - name: Read production's DSM version, which timer jobs cannot record
       ansible.builtin.include_role:
-        name: kmsops.fortanix_dsm.witnesses
+        name: kmsops.fortanix_dsm.peer_query
         rolespec_validate: false
       when: __backup_prune_checked.lacks_versions
       vars:
-        witnesses_members: "{{ 'nodes' | kmsops.fortanix_dsm._site }}"
-        witnesses_one_is_enough: true
+        peer_query_members: "{{ 'nodes' | kmsops.fortanix_dsm._site }}"
+        peer_query_one_is_enough: true
 
     - name: Delete backups that have expired under the retention policy
       kmsops.fortanix_dsm.backup_prune:
@@ -54,7 +54,7 @@
         rotated_at: "{{ __backup_prune_rotated_at }}"
         if_locked: queue
         hold_large_expiry: true
-        production: "{{ witnesses_cluster if __backup_prune_checked.lacks_versions else {} }}"
+        production: "{{ peer_query_cluster if __backup_prune_checked.lacks_versions else {} }}"
         accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
         run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
       delegate_to: "{{ backup_prune_store }}"

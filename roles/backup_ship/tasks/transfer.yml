@@ -9,7 +9,7 @@
   loop_control:
     loop_var: __dsm_member
   vars:
-    ansible_ssh_timeout: "{{ 'witnesses_connect_timeout' | kmsops.fortanix_dsm._seconds(whole=true) | default(5) }}"
+    ansible_ssh_timeout: "{{ 'peer_query_connect_timeout' | kmsops.fortanix_dsm._seconds(whole=true) | default(5) }}"
 
 - name: Determine the cluster and its sources, and show what will be done
   kmsops.fortanix_dsm.shipment_plan:

@@ -3,10 +3,10 @@
 ---
 - name: Query the members
   ansible.builtin.include_role:
-    name: kmsops.fortanix_dsm.witnesses
+    name: kmsops.fortanix_dsm.peer_query
     rolespec_validate: false
   vars:
-    witnesses_members: "{{ [join_node_member] if join_node_member else 'production' | kmsops.fortanix_dsm._site | reject('eq', join_node_host) | list }}"
+    peer_query_members: "{{ [join_node_member] if join_node_member else 'production' | kmsops.fortanix_dsm._site | reject('eq', join_node_host) | list }}"
 
 # A call that names no member changes production without saying so, and therefore needs a confirmation.
 - name: Run the preflight checks
@@ -17,7 +17,7 @@
     preflight_confirm_required: "{{ not join_node_member }}"
     __preflight_host_name: "{{ __join_node_name }}"
     preflight_checks:
-      - refuse: "{{ witnesses_member | length == 0 }}"
+      - refuse: "{{ peer_query_member | length == 0 }}"
         code: PRODUCTION_SILENT
         message: no healthy member was found to join through
         remedy: run cluster_status, or set join_node_member and join_node_peer

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # If the caller has not specified a member or its address, find_member.yml queries the cluster.
-__join_node_member: "{{ join_node_member or witnesses_member }}"
-__join_node_peer: "{{ join_node_peer or witnesses_address }}"
-__join_node_version: "{{ join_node_version or ('' if join_node_member else witnesses_cluster.version | default('', true)) }}"
-__join_node_cluster_has_labels: "{{ not join_node_member and witnesses_cluster.nodes | selectattr('datacenter') | list | length > 0 }}"
+__join_node_member: "{{ join_node_member or peer_query_member }}"
+__join_node_peer: "{{ join_node_peer or peer_query_address }}"
+__join_node_version: "{{ join_node_version or ('' if join_node_member else peer_query_cluster.version | default('', true)) }}"
+__join_node_cluster_has_labels: "{{ not join_node_member and peer_query_cluster.nodes | selectattr('datacenter') | list | length > 0 }}"
 __join_node_datacenter: >-
   {{ join_node_datacenter or ('dsm_datacenter' | kmsops.fortanix_dsm._setting(join_node_host) | string if __join_node_cluster_has_labels | bool else '') }}
 __join_node_name: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting(join_node_host) | default(join_node_host, true) | string }}"

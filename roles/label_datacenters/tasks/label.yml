@@ -11,10 +11,10 @@
 
 - name: Gather the cluster state from the members
   ansible.builtin.include_role:
-    name: kmsops.fortanix_dsm.witnesses
+    name: kmsops.fortanix_dsm.peer_query
     rolespec_validate: false
   vars:
-    witnesses_members: "{{ label_datacenters_nodes }}"
+    peer_query_members: "{{ label_datacenters_nodes }}"
 
 - name: Fail if no healthy member responds
   kmsops.fortanix_dsm.refuse:
@@ -23,13 +23,13 @@
         message: changing labels requires the global quorum, but no responding node has it
         ways: [{text: check the status to find the cause and the next step, command: {playbook: cluster_status}}]
   no_log: false
-  when: witnesses_member | length == 0
+  when: peer_query_member | length == 0
 
 - name: Compare the labels with the inventory
   kmsops.fortanix_dsm.datacenter_label:
     labels: "{{ label_datacenters_labels }}"
     accept: "{{ __label_datacenters_accept }}"
-  delegate_to: "{{ witnesses_member }}"
+  delegate_to: "{{ peer_query_member }}"
   check_mode: true
   changed_when: false
   register: __label_datacenters_checked
@@ -39,7 +39,7 @@
 - name: Compute the plan
   kmsops.fortanix_dsm.label_plan:
     compared: "{{ __label_datacenters_checked }}"
-    nodes: "{{ witnesses_cluster.nodes }}"
+    nodes: "{{ peer_query_cluster.nodes }}"
     accept: "{{ __label_datacenters_accept }}"
   # The plan contains the site's commands.
   no_log: true
@@ -68,7 +68,7 @@
   kmsops.fortanix_dsm.datacenter_label:
     labels: "{{ label_datacenters_plan.label }}"
     accept: "{{ __label_datacenters_planned.accept }}"
-  delegate_to: "{{ witnesses_member }}"
+  delegate_to: "{{ peer_query_member }}"
   when: label_datacenters_plan.label | length > 0
   vars:
     __dsm_node_options: true

@@ -10,7 +10,7 @@
   kmsops.fortanix_dsm.datacenter_label:
     labels: "{{ {__label_datacenters_move.node: __label_datacenters_move.datacenter} }}"
     accept: "{{ __label_datacenters_planned.accept }}"
-  delegate_to: "{{ witnesses_member }}"
+  delegate_to: "{{ peer_query_member }}"
   vars:
     __dsm_node_options: true
 

@@ -9,7 +9,7 @@
       kmsops.fortanix_dsm.lenient_command:
         argv: "{{ __label_datacenters_step.argv }}"
         is_change: true
-      delegate_to: "{{ witnesses_member }}"
+      delegate_to: "{{ peer_query_member }}"
       changed_when: true
       # Any argument may be a secret.
       no_log: true

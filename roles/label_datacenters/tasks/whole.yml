@@ -5,9 +5,9 @@
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: "{{ __label_datacenters_condition }}"
     timeout: "{{ label_datacenters_timeout }}"
-  delegate_to: "{{ witnesses_member }}"
+  delegate_to: "{{ peer_query_member }}"
   loop: [ring_normal, health_all]
   loop_control:
     loop_var: __label_datacenters_condition
   vars:
-    __dsm_node_options: {api_address: "{{ witnesses_address }}"}
+    __dsm_node_options: {api_address: "{{ peer_query_address }}"}

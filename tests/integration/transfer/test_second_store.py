@@ -109,7 +109,7 @@ class Stores:
         return ClusterStore.require(str(self.second if here == "second" else self.first))
 
     def folded(self, here: str = "second") -> ledger_state.EventLogState:
-        return ledger_state.fold_events(self.store(here).ledger.require_intact().events)
+        return ledger_state.replay_events(self.store(here).ledger.require_intact().events)
 
     def verdicts(self, here: str = "second") -> dict[str, str]:
         backups = self.do("backup_info", here).backups

@@ -22,7 +22,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import
     observation_cache,
     read_back,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_call import CallOptions, ModuleCall
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.running_task import RunningTask
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
 
 
@@ -37,8 +39,8 @@ def cache(tmp_path, clock):
 
 
 def test_an_empty_cache_has_no_observations(cache):
-    taken = cache.build_testimony()
-    assert (taken["witnesses"], taken["ledger"]) == ({}, None)
+    taken = cache.build_observations()
+    assert (taken["peers"], taken["ledger"]) == ({}, None)
     assert not Path(cache.directory).exists(), "looking leaves no trace"
 
 
@@ -47,18 +49,18 @@ def test_the_newest_word_of_a_host_counts(cache, clock):
     clock[0] += 5
     cache.put("cluster_info", "n1", {"membership": "none"})
     cache.put("cluster_info", "n2", {"membership": "member"})
-    witnesses = cache.build_testimony()["witnesses"]
-    assert witnesses["n1"] == {"membership": "none", "outdated": False}
-    assert sorted(witnesses) == ["n1", "n2"]
+    peers = cache.build_observations()["peers"]
+    assert peers["n1"] == {"membership": "none", "outdated": False}
+    assert sorted(peers) == ["n1", "n2"]
 
 
 def test_what_a_host_said_before_the_last_change_is_marked(cache, clock):
-    cache.put("cluster_info", "n1", fake_node.witness("n1", "f", ["n1"]))
+    cache.put("cluster_info", "n1", fake_node.peer("n1", "f", ["n1"]))
     clock[0] += 1
     cache.note_change()
     clock[0] += 1
-    cache.put("cluster_info", "n2", fake_node.witness("n2", "f", ["n1", "n2"]))
-    heard = peer_results.read_peer_results(cache.build_testimony())
+    cache.put("cluster_info", "n2", fake_node.peer("n2", "f", ["n1", "n2"]))
+    heard = peer_results.read_peer_results(cache.build_observations())
     assert {report.host: report.outdated for report in heard.reports} == {"n1": True, "n2": False}
 
 
@@ -66,22 +68,22 @@ def test_what_is_older_than_two_minutes_counts_no_more(cache, clock):
     cache.put("cluster_info", "n1", {})
     cache.put("ledger", "store", {"folded": {}})
     clock[0] += 120.0
-    assert list(cache.build_testimony()["witnesses"]) == ["n1"]
+    assert list(cache.build_observations()["peers"]) == ["n1"]
     clock[0] += 0.1
-    assert (cache.build_testimony()["witnesses"], cache.build_testimony()["ledger"]) == ({}, None)
+    assert (cache.build_observations()["peers"], cache.build_observations()["ledger"]) == ({}, None)
 
 
 def test_what_comes_from_the_future_counts_not(cache, clock):
     cache.put("cluster_info", "n1", {})
     clock[0] -= 1
-    assert cache.build_testimony()["witnesses"] == {}
+    assert cache.build_observations()["peers"] == {}
 
 
 def test_the_last_ledger_counts(cache, clock):
     cache.put("ledger", "store", {"head": 1})
     clock[0] += 1
     cache.put("ledger", "store2", {"head": 2})
-    assert cache.build_testimony()["ledger"] == {"head": 2}
+    assert cache.build_observations()["ledger"] == {"head": 2}
 
 
 def test_a_plan_gets_the_last_word_of_each_host_since_the_last_change(cache, clock):
@@ -123,7 +125,7 @@ def test_a_slow_host_makes_nothing_of_its_observation_expire_but_for_guards(cach
     assert list(cache.collect_reports(cache.window(just_observed=True))["cluster_info"]) == ["quick", "slow"]
     assert (
         list(cache.collect_reports(cache.window())["cluster_info"])
-        == list(cache.build_testimony()["witnesses"])
+        == list(cache.build_observations()["peers"])
         == ["slow"]
     )
 
@@ -153,7 +155,7 @@ def test_workers_that_testify_at_once_are_all_heard(tmp_path):
         worker.start()
     for worker in workers:
         worker.join()
-    assert len(ObservationCache(directory).build_testimony()["witnesses"]) == 8
+    assert len(ObservationCache(directory).build_observations()["peers"]) == 8
 
 
 class Task:
@@ -165,7 +167,10 @@ class Task:
 
 @pytest.fixture
 def action(monkeypatch, tmp_path):
-    """A function that runs an action plugin. It returns the result and the options of each module call."""
+    """A function that runs an action plugin. It returns the result and the options of each module call.
+
+    With :class:`CallOptions` in place of the task's variables, it calls the module as a job does.
+    """
     monkeypatch.setattr(observation_cache.C, "DEFAULT_LOCAL_TMP", str(tmp_path))
     monkeypatch.setattr(ActionBase, "run", lambda self, tmp=None, task_vars=None: {})
 
@@ -184,12 +189,16 @@ def action(monkeypatch, tmp_path):
             return dict(answer)
 
         plugin._execute_module = execute
-        return plugin.run(task_vars={"inventory_hostname": "alias", **dict(task_vars)}), seen
+        known = {"inventory_hostname": "alias"}
+        if isinstance(task_vars, CallOptions):
+            running = RunningTask(task, plugin._connection, known, plugin._templar.template, execute)
+            return ModuleCall(running, module, task.args, task_vars).run(), seen
+        return plugin.run(task_vars={**known, **dict(task_vars)}), seen
 
     return run
 
 
-REUSE = {module_action.REUSE: 60}
+REUSE = CallOptions(reuse_seconds=60)
 
 
 def test_a_member_is_asked_once_until_a_cluster_changes(action):
@@ -230,7 +239,7 @@ def test_other_members_are_not_asked_where_one_healthy_member_is_enough(action):
     healthy = {"membership": "member", "cluster": {"state": "full"}}
 
     def ask(host, answer, hosts=("n1", "n2", "n3")):
-        task_vars = {**REUSE, module_action.ONE_OF: list(hosts)}
+        task_vars = CallOptions(reuse_seconds=60, one_of=hosts)
         return action("cluster_info", Task({}, delegate_to=host), answer, task_vars)
 
     assert len(ask("n1", {"membership": "member", "cluster": {"state": "read_only"}})[1]) == 1
@@ -248,8 +257,8 @@ GUARDS = ["cluster_create", "cluster_remove", "cluster_reset", "restore"]
 
 @pytest.mark.parametrize("module", GUARDS)
 def test_a_task_cannot_testify_for_others(action, module):
-    result, seen = action(module, Task({"confirm": "dr1", "testimony": {"witnesses": {}}}), {})
-    assert (result["failed"], result["error_code"], seen) == (True, "TESTIMONY_GIVEN", [])
+    result, seen = action(module, Task({"confirm": "dr1", "observations": {"peers": {}}}), {})
+    assert (result["failed"], result["error_code"], seen) == (True, "OBSERVATIONS_GIVEN", [])
 
 
 def test_a_guard_gets_what_was_said_in_this_run(action):
@@ -260,9 +269,9 @@ def test_a_guard_gets_what_was_said_in_this_run(action):
     _result, seen = action("cluster_reset", Task({"confirm": "dr1"}), {"changed": True})
     (options,) = seen
     assert options["module_name"] == "kmsops.fortanix_dsm.cluster_reset"
-    heard = options["module_args"]["testimony"]
-    assert sorted(heard["witnesses"]) == ["alias", "n1"]
-    assert "invocation" not in heard["witnesses"]["n1"]
+    heard = options["module_args"]["observations"]
+    assert sorted(heard["peers"]) == ["alias", "n1"]
+    assert "invocation" not in heard["peers"]["n1"]
     assert heard["ledger"] == {"folded": {"members": []}}
     assert options["module_args"]["confirm"] == "dr1"
 
@@ -278,7 +287,7 @@ def test_a_guard_gets_what_was_said_in_this_run(action):
 def test_who_fails_or_runs_in_the_background_testifies_nothing(action, task, answer):
     action("cluster_info", task, answer)
     _result, seen = action("cluster_reset", Task({}), {})
-    assert seen[0]["module_args"]["testimony"]["witnesses"] == {}
+    assert seen[0]["module_args"]["observations"]["peers"] == {}
 
 
 def test_the_event_log_is_read_again_after_another_module_has_worked_on_the_store(action):
@@ -342,7 +351,7 @@ def restore_and_read_back(action, release="read back"):
 def test_what_a_step_has_read_back_answers_one_observation_and_counts_for_guards(action):
     restore_and_read_back(action)
     assert observe_node(action) == "read back"
-    assert ObservationCache().build_testimony()["witnesses"] == {"alias": {"release": "read back", "outdated": False}}
+    assert ObservationCache().build_observations()["peers"] == {"alias": {"release": "read back", "outdated": False}}
     assert observe_node(action) == "asked"
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 from ansible.module_utils import basic
-from fake_node import pods_json, witness
+from fake_node import peer, pods_json
 from module_run import FakeRunner
 from worlds import MEMBERS, ClusterReset
 
@@ -51,7 +51,7 @@ class Node(ClusterReset):
         marker = self.state / "trial.json"
         marker.write_text(json.dumps({**json.loads(marker.read_text()), "process": "this"}))
         (self.state / "isolated").touch()
-        self.params["testimony"]["process"] = "this"
+        self.params["observations"]["process"] = "this"
 
     def fail_to_reset(self, **options):
         self.operations.effect = None
@@ -365,7 +365,7 @@ def test_the_own_rehearsal_is_not_copied_at_all(node):
 @pytest.mark.parametrize(("own", "controller", "deleted"), [(31, 31, True), (31, 29, False), (29, 31, False)])
 def test_a_copy_is_deleted_once_both_clocks_say_so(node, own, controller, deleted):
     path = node.call().result["kept"]["path"]
-    node.now, node.params["testimony"]["time"] = NOW + own * DAY, NOW + controller * DAY
+    node.now, node.params["observations"]["time"] = NOW + own * DAY, NOW + controller * DAY
     for check in (True, False):
         assert node.call(confirm="dr2").failed is deleted
         assert os.path.exists(path)
@@ -376,7 +376,7 @@ def test_a_copy_is_deleted_once_both_clocks_say_so(node, own, controller, delete
 
 @pytest.mark.parametrize(("own", "controller"), [(0, NOW), (NOW, 1)])
 def test_a_clock_that_is_behind_does_not_shorten_the_days(node, own, controller):
-    node.now, node.params["testimony"]["time"] = own, controller
+    node.now, node.params["observations"]["time"] = own, controller
     assert node.call(keep_days=2).result["kept"]["until"] == format_utc_time(NOW + 2 * DAY)
 
 
@@ -398,16 +398,16 @@ def test_a_copy_that_cannot_be_deleted_is_only_a_warning(node, monkeypatch):
 def test_a_clean_node_deletes_expired_copies_by_its_own_clock_without_observations(node):
     path = node.call().result["kept"]["path"]
     node.now += 31 * DAY
-    assert node.call(testimony=None).result["expired"] == [path]
+    assert node.call(observations=None).result["expired"] == [path]
 
 
 def test_a_node_that_a_majority_has_removed_is_not_copied_at_all(node):
     node.stop()
-    reports = {name: witness(name, node.fingerprint, list(MEMBERS)) for name in MEMBERS}
+    reports = {name: peer(name, node.fingerprint, list(MEMBERS)) for name in MEMBERS}
     for report in reports.values():
         report["cluster"]["ring_known"] = True
     planned = {"name": "reset", "node": "dr1", "cluster": node.fingerprint}
-    result = node.call(because="planned", testimony={"witnesses": reports, "planned": planned}).result
+    result = node.call(because="planned", observations={"peers": reports, "planned": planned}).result
     assert (result["state"], result["kept"], result["tried"], node.place.exists()) == ("clean", None, None, False)
 
 
@@ -465,7 +465,7 @@ def test_a_flush_gets_two_minutes(node, mocker):
 
 def planned(node, **facts):
     step = {"name": "reset", "node": "dr1", "cluster": node.fingerprint, **facts}
-    return {"because": "planned", "testimony": {"witnesses": {}, "planned": step}}
+    return {"because": "planned", "observations": {"peers": {}, "planned": step}}
 
 
 @pytest.mark.parametrize(

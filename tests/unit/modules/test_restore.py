@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from dsm_api import VERSION
-from fake_node import witness
+from fake_node import peer
 from module_run import Answer
 from worlds import PRODUCTION, SEALED, Restore
 
@@ -190,9 +190,9 @@ def test_production_is_refused_whoever_says_so(node: Restore) -> None:
     node.ledger = {"folded": {"production_fingerprint": node.fingerprint, "members": []}}
     assert codes(node.call()) == ["IS_PRODUCTION"]
     node.ledger = {"folded": {"production_fingerprint": PRODUCTION, "members": []}}
-    node.witnesses = {"dc1-n1": witness("dc1-n1", node.fingerprint, ["dc1-n1"])}
+    node.peers = {"dc1-n1": peer("dc1-n1", node.fingerprint, ["dc1-n1"])}
     assert codes(node.call()) == ["IS_PRODUCTION"]
-    node.witnesses = {"dr1": witness("dr1", node.fingerprint, ["dr1"])}
+    node.peers = {"dr1": peer("dr1", node.fingerprint, ["dr1"])}
     assert not node.call(check=True).failed
 
 

@@ -11,7 +11,6 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.action.show import build_message_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     build_command,
     build_rerun,
@@ -22,6 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems
     Problem,
     Way,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.severity import Severity
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import (
     CHECK_CONTROLLER,
     diagnose_connection,
@@ -217,7 +217,7 @@ def test_a_long_series_is_abbreviated_but_each_step_keeps_its_problem() -> None:
 
 
 def test_the_assessment_selects_the_steps_for_its_own_findings() -> None:
-    findings = [Problem("LATE", f"Backup {number} is late.", SHIP, harm=Harm.NO_BACKUPS) for number in range(9)]
+    findings = [Problem("LATE", f"Backup {number} is late.", SHIP, severity=Severity.NO_BACKUPS) for number in range(9)]
     fields = summarise(show(RunNotes("x"), error=[finding.as_dict() for finding in findings]))
     assert len(fields["error"]) == len(findings) and "next" not in fields
 

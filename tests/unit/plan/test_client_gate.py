@@ -145,7 +145,7 @@ def test_with_a_target_of_0_any_known_loss_is_a_question():
         "a time is no target": ({**noted(disaster_at=60), "disaster_at": HOUR}, OPEN),
         "the target of an earlier disaster": ({**noted(given_at=-1, target=60), "disaster_at": HOUR}, OPEN),
         "a target from the time of the backup": ({**noted(target=60), "now": HOUR}, (HOUR, None)),
-        "it is replaced": ({**noted(target=60), "disaster_at": HOUR, "target_is_typed": True}, OPEN),
+        "it is replaced": ({**noted(target=60), "disaster_at": HOUR, "target_is_extra_var": True}, OPEN),
         "a lenient target is left out": ({**noted(target=9 * DAY), "disaster_at": DAY}, (DAY, DAY)),
         "the target cannot be read": ({"now": 1, "unreadable": (("dsm_target_data_loss", None),)}, (1, None)),
         "nor can the time": ({"now": 1, "unreadable": (("dsm_disaster_at", None),)}, (1, None)),

@@ -17,7 +17,7 @@ from tarballs import unpack_tarball
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_files, redirection_try
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import Event, link_event
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold_events
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import replay_events
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_rules import select_events_to_replicate
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import wording
@@ -91,7 +91,7 @@ def test_a_rehearsal_counts_in_a_second_store_that_received_its_event_later(reco
     for kind, subject, data in select_events_to_replicate([], events):
         head = copies[-1] if copies else None
         copies.append(link_event(head, time="2027-02-01T00:00:00Z", run_id="", kind=kind, subject=subject, data=data))
-    log = EventLog(fold_events(copies).as_dict())
+    log = EventLog(replay_events(copies).as_dict())
     assert list_unconfirmed_rehearsals([json.loads(record.read_text())], log) == []
 
 

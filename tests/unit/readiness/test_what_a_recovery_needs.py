@@ -16,8 +16,8 @@ import yaml
 from many_backups import Filler, store_of
 from store_runs import module
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.severity import Severity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import delivery_tries
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delivery_tries import DeliveryTry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import bundles
@@ -190,7 +190,7 @@ def test_locations_are_not_judged_until_a_move_or_a_failover_is_complete() -> No
     moving = READY.site_with_backups._replace(move=mock.sentinel.move)
     assert "SAME_DATACENTER" not in find_problems(**beside, site=moving)
     restored = {**FOLDED, "generations": [{**FOLDED["generations"][0], "backup": "b1", "accepted_at": JOINED}]}
-    growing = [build_work(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, (), "Production has one node.")]
+    growing = [build_work(Kind.TOO_FEW_NODES, Severity.TOO_FEW_NODES, (), "Production has one node.")]
     assert "SAME_DATACENTER" not in find_problems(**beside, folded=restored, site_problems=growing)
     assert "SAME_DATACENTER" not in find_problems(**beside, folded=restored, is_inventory_outdated=True)
     assert "SAME_DATACENTER" in find_problems(**beside, folded=restored)

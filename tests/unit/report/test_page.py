@@ -15,10 +15,10 @@ import pytest
 from browser import Browser
 from report_documents import crowded_drill, crowded_readiness, example
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Condition, When
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.severity import Severity
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import render_report_page
 
 DOCUMENTS: dict[str, Callable[[], dict[str, Any]]] = {
@@ -180,7 +180,9 @@ def list_boxes(page: str) -> list[str]:
 def test_the_page_shows_the_problems_and_steps_of_the_summary_and_boxes_only_their_commands() -> None:
     replace = build_command("replace_node", dsm_confirm="n3")
     lookalike = build_command("fail_over").line
-    problem = Problem("FEW_NODES", f"Production has only 2 nodes: {lookalike}", "not selected", harm=Harm.NO_MARGIN)
+    problem = Problem(
+        "FEW_NODES", f"Production has only 2 nodes: {lookalike}", "not selected", severity=Severity.NO_MARGIN
+    )
     ways = [
         Way(f"check {lookalike}", shell=("ssh n3 'uptime && date'",)),
         Way("replace it", replace, condition=Condition(When.BEYOND_REPAIR, ("n3",))),

@@ -19,7 +19,7 @@ ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
 #: roles that do not accept this for all of their lists yet
 LATER = {
     *("abort_recovery", "carry_out", "dr_node", "dr_restore", "expand_cluster", "open_service", "preflight"),
-    *("node_state", "rehearsal", "replace_node", "witnesses"),
+    *("node_state", "rehearsal", "replace_node", "peer_query"),
 }
 
 

@@ -93,7 +93,7 @@ def test_every_optional_variable_may_be_left_empty() -> None:
     )
     files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*.yml")]
     found = [one for path in files for one in plain.findall(path.read_text("utf-8"))]
-    assert len(found) > 3
+    assert plain.findall("{{ dsm_serial | default('') }}") == ["dsm_serial | default('')"]
     assert [one for one in found if not one.endswith(("true)", "_default_if_blank"))] == []
 
 

@@ -54,7 +54,7 @@ def test_the_inventory_is_read_without_the_values_that_hide_it(read_hostvars):
     hostvars = read_hostvars({"a": 1, "b": 1}, typed={"a": 2}, facts={"b": 2})
     stored = value_origins.read_inventory_variables(hostvars, "dr1")
     assert (stored["a"], stored["b"]) == (1, 1)
-    assert value_origins.list_typed_names(hostvars) == ["a"]
+    assert value_origins.list_extra_var_names(hostvars) == ["a"]
     assert value_origins._build_inventory_hostvars(hostvars)._loader is hostvars._loader, "it holds the vault passwords"
     assert (hostvars["dr1"]["a"], hostvars["dr1"]["b"]) == (2, 2)
 
@@ -145,7 +145,7 @@ def test_a_line_in_the_inventory_never_counts_if_hostvars_has_changed(read_hostv
     hostvars = change(real)
     assert Settings({**task_vars, "hostvars": hostvars}, lambda value: value).value_of_play(NAME) is False
     assert NAME not in value_origins.hide_inventory_decisions(hostvars, "dr1")
-    assert value_origins.list_typed_names(hostvars) == value_origins.list_playbook_names(hostvars) == []
+    assert value_origins.list_extra_var_names(hostvars) == value_origins.list_playbook_names(hostvars) == []
     assert value_origins.read_inventory_variables(hostvars, "dr1") == {}
     (reason,) = ansible_internals.check_internals(hostvars)
     assert reason.code == "ANSIBLE_UNSUPPORTED" and reason.is_hard and "2.16 to" in reason.message

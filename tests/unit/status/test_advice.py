@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep, When
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.severity import Severity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import format_entry
@@ -138,7 +138,7 @@ def situation(seen: Site, groups: Groups | tuple[str, ...] = HOME, address: str 
 
 def work_on(seen: Site, groups: Groups | tuple[str, ...] = HOME, address: str = "") -> list[Work]:
     items = open_work.list_work_for_summary(situation(seen, groups, address))
-    assert [work.message for work in items if work.harm is Harm.CHORE and work.code == Kind.UNDETERMINED] == []
+    assert [work.message for work in items if work.severity is Severity.CHORE and work.code == Kind.UNDETERMINED] == []
     assert [Work.from_dict(work.as_dict()) for work in items] == items
     assert "dsm_accept=" not in "\n".join(map(format_entry, list_next_ways(items)))
     return items
@@ -250,7 +250,7 @@ def test_a_failover_is_only_ruled_out_if_nothing_points_to_one() -> None:
 # -- the order, and planning in advance --------------------------------------------------------------------------------
 
 
-def test_work_is_sorted_by_harm() -> None:
+def test_work_is_sorted_by_severity() -> None:
     seen = site(OLD, NEW._replace(makes_backups=False), service="dr1")
     kinds = [work.code for work in work_on(changed(seen, "spare", isolated=True))]
     assert kinds == [

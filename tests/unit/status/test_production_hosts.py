@@ -29,7 +29,7 @@ def log(*events, known=True):
             head, time="2026-02-01T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data
         )
         chained.append(head)
-    return {"known": known, "folded": ledger_state.fold_events(chained).as_dict()}
+    return {"known": known, "folded": ledger_state.replay_events(chained).as_dict()}
 
 
 def asked(events, production=INVENTORY, then="refuse", names=None):

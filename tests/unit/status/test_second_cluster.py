@@ -37,7 +37,7 @@ def log(*events: tuple[str, str, dict[str, Any]]) -> EventLog:
             head, time="2026-02-01T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data
         )
         chained.append(head)
-    return EventLog(ledger_state.fold_events(chained).as_dict())
+    return EventLog(ledger_state.replay_events(chained).as_dict())
 
 
 def told(events: EventLog, states: dict[str, str], holds: dict[str, str]) -> list[Problem]:

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.severity import Severity
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, build_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_cluster_status
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.node_work import add_node_problems
@@ -396,20 +396,28 @@ def merge(said: str, *of_site: Problem) -> list[Problem]:
     return add_node_problems(of_site, derive_cluster_status(declared, {"localhost": place(said), "store": place(said)}))
 
 
-def planned(code: Kind, harm: Harm, forbids_start: bool = False) -> Problem:
-    return build_work(code, harm, ["m2"], "Planned.", Way("do it", build_command("planned")), (), forbids_start)
+def planned(code: Kind, severity: Severity, forbids_start: bool = False) -> Problem:
+    return build_work(code, severity, ["m2"], "Planned.", Way("do it", build_command("planned")), (), forbids_start)
 
 
 @pytest.mark.parametrize(
     ("said", "of_site", "expected"),
     [
         ("DDDD.", [], [("MEMBER_DOWN", "recover_nodes")]),
-        ("DDDD.", [planned(Kind.MEMBER_DOWN, Harm.NO_MARGIN)], [("MEMBER_DOWN", "planned")]),
-        ("FFFFF", [planned(Kind.MEMBER_DOWN, Harm.NO_MARGIN)], []),
-        ("FFFFF", [planned(Kind.OUTAGE, Harm.NO_SERVICE)], [("UNDETERMINED", "cluster_status")]),
-        (".....", [planned(Kind.OUTAGE, Harm.NO_SERVICE)], [("OUTAGE", "planned")]),
-        (".....", [planned(Kind.OPEN_RECOVERY, Harm.NO_SERVICE, True)], [("OPEN_RECOVERY", "planned"), ("OUTAGE", "")]),
-        ("DDDD.", [planned(Kind.EMPTIED_MEMBER, Harm.NO_MARGIN)], [("EMPTIED_MEMBER", "planned"), ("MEMBER_DOWN", "")]),
+        ("DDDD.", [planned(Kind.MEMBER_DOWN, Severity.NO_MARGIN)], [("MEMBER_DOWN", "planned")]),
+        ("FFFFF", [planned(Kind.MEMBER_DOWN, Severity.NO_MARGIN)], []),
+        ("FFFFF", [planned(Kind.OUTAGE, Severity.NO_SERVICE)], [("UNDETERMINED", "cluster_status")]),
+        (".....", [planned(Kind.OUTAGE, Severity.NO_SERVICE)], [("OUTAGE", "planned")]),
+        (
+            ".....",
+            [planned(Kind.OPEN_RECOVERY, Severity.NO_SERVICE, True)],
+            [("OPEN_RECOVERY", "planned"), ("OUTAGE", "")],
+        ),
+        (
+            "DDDD.",
+            [planned(Kind.EMPTIED_MEMBER, Severity.NO_MARGIN)],
+            [("EMPTIED_MEMBER", "planned"), ("MEMBER_DOWN", "")],
+        ),
     ],
 )
 def test_the_checks_decide_whether_nodes_are_down_and_the_site_decides_what_to_do(

@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     AnsibleCommand,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.severity import Severity
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import (
     list_commands,
     read_entries,
@@ -42,12 +42,14 @@ from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness
 HOSTVARS = {name: {"ansible_host": f"192.0.2.{number}"} for number, name in enumerate(("a1", "a2", "a3"), 1)}
 
 
-def item(kind: Kind, harm: Harm, playbook: str, **more: Any) -> Work:
-    return build_work(kind, harm, ["dr1"], f"The site has {kind.name}.", Way("do it", AnsibleCommand(playbook)), **more)
+def item(kind: Kind, severity: Severity, playbook: str, **more: Any) -> Work:
+    return build_work(
+        kind, severity, ["dr1"], f"The site has {kind.name}.", Way("do it", AnsibleCommand(playbook)), **more
+    )
 
 
-OUTAGE = item(Kind.OUTAGE, Harm.NO_SERVICE, "planned_failover")
-NO_DR_NODE = item(Kind.NO_DR_NODE, Harm.NO_DR_NODE, "fail_back")
+OUTAGE = item(Kind.OUTAGE, Severity.NO_SERVICE, "planned_failover")
+NO_DR_NODE = item(Kind.NO_DR_NODE, Severity.NO_DR_NODE, "fail_back")
 #: Changes to a site that is ready, which lead to one finding each
 NO_KIT: dict[str, Any] = {"recovery_kit_days": 31}
 UNVERIFIED: dict[str, Any] = {"backups": (GOLDEN, {**SCHEDULED, "verified": False, "verdict": "unverified"})}
@@ -93,7 +95,7 @@ def test_a_healthy_cluster_has_nothing_to_do_only_if_the_site_is_protected() -> 
 
 @pytest.mark.parametrize(
     "work",
-    [item(Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, "a"), item(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, "b")],
+    [item(Kind.CLIENTS_ELSEWHERE, Severity.NO_SERVICE, "a"), item(Kind.REPLACED_CLUSTER, Severity.TWO_CLUSTERS, "b")],
     ids=["no service", "two clusters"],
 )
 def test_healthy_nodes_do_not_hide_an_emergency_in_the_first_line(work: Work) -> None:
@@ -111,7 +113,7 @@ def test_an_outage_is_reported_once_with_the_observed_cause_and_the_planned_comm
 
 
 def test_nodes_are_not_started_while_the_site_forbids_it() -> None:
-    recovery = item(Kind.OPEN_RECOVERY, Harm.NO_SERVICE, "fail_over", forbids_start=True)
+    recovery = item(Kind.OPEN_RECOVERY, Severity.NO_SERVICE, "fail_over", forbids_start=True)
     assert playbooks(summarise("...", recovery)) == ["fail_over"]
 
 
@@ -121,7 +123,7 @@ def test_an_outage_that_has_ended_during_the_run_is_not_reported() -> None:
 
 
 def test_a_member_that_is_down_hides_the_steps_but_not_the_findings_of_lesser_work() -> None:
-    down = item(Kind.MEMBER_DOWN, Harm.TOO_FEW_NODES, "recover_nodes")
+    down = item(Kind.MEMBER_DOWN, Severity.TOO_FEW_NODES, "recover_nodes")
     fields = summarise("DD.", down, NO_DR_NODE)
     assert playbooks(fields) == ["recover_nodes"] and "NO_DR_NODE" in list_warnings(fields)
 
@@ -153,13 +155,13 @@ def test_readiness_prints_every_step_and_puts_the_dr_node_before_the_kit() -> No
     ],
 )
 def test_a_finding_has_the_planned_step_that_resolves_it(kind: Kind, changes: dict[str, Any], code: str) -> None:
-    work = item(kind, Harm.CHORE, "planned")
+    work = item(kind, Severity.CHORE, "planned")
     fields = report(work, **changes)
     assert playbooks(fields) == ["planned"] and code in list_warnings(fields)
     assert assess(work, **changes)["facts"][0]["remedy"].endswith(".planned")
 
 
-@pytest.mark.parametrize("work", [OUTAGE, item(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, "fail_back")])
+@pytest.mark.parametrize("work", [OUTAGE, item(Kind.UNFINISHED_MOVE, Severity.NO_MARGIN, "fail_back")])
 def test_readiness_findings_wait_during_an_outage_or_a_move(work: Work) -> None:
     fields = report(work, **NO_KIT)
     assert playbooks(fields) == playbooks(report(work)) and "NO_RECOVERY_KIT" in list_warnings(fields)
@@ -167,7 +169,7 @@ def test_readiness_findings_wait_during_an_outage_or_a_move(work: Work) -> None:
 
 def test_a_finding_does_not_repeat_a_command_or_a_fix_from_the_steps_of_the_site() -> None:
     blocker = Problem("SERIAL_MISMATCH", "another serial number", "Correct the inventory.", subject="dr1")
-    work = item(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, "build_recovery_kit")
+    work = item(Kind.TOO_FEW_NODES, Severity.TOO_FEW_NODES, "build_recovery_kit")
     blocked = replace(work, ways=(work.ways[0]._replace(blocked=(blocker,)),))
     standby = [refused(replace(blocker, subject=name).as_dict(), name=name) for name in ("dr1", "dr2")]
     steps = report(blocked, standby=(*standby, *SPARES), attested=[said(subject="dr2")], **NO_KIT)["next"]
@@ -176,7 +178,7 @@ def test_a_finding_does_not_repeat_a_command_or_a_fix_from_the_steps_of_the_site
 
 @pytest.mark.parametrize("drills", [[], [DRILL]], ids=["first rehearsal", "later rehearsal"])
 def test_an_interrupted_rehearsal_is_one_fact(drills: list[dict[str, Any]]) -> None:
-    leftover = item(Kind.LEFTOVER_REHEARSAL, Harm.CHORE, "abort_recovery")
+    leftover = item(Kind.LEFTOVER_REHEARSAL, Severity.CHORE, "abort_recovery")
     fields = report(leftover, drills=[*drills, begun("restore", 200)], standby=(host(kind="drill"), *SPARES))
     assert list_warnings(fields) == ["LEFTOVER_REHEARSAL"] + ["RECOVERY_TIME"] * (not drills)
     assert playbooks(fields) == ["abort_recovery"] + ["rehearse"] * (not drills)

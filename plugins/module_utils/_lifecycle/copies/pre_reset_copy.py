@@ -48,7 +48,7 @@ class DatabaseKeeper:
         self._place = os.path.normpath(context.appliance.kept_path)
         self._source = context.appliance.database_path
         # A copy is kept until it has expired according to both the node's clock and the controller's.
-        controller = peer_results.read_peer_results(context.params["testimony"]) or peer_results.PeerResults()
+        controller = peer_results.read_peer_results(context.params["observations"]) or peer_results.PeerResults()
         self._earliest, self._latest = sorted((time.time(), controller.time or time.time()))
         self._kept: KeptCopy | None = None
         self._deleted: list[str] = []

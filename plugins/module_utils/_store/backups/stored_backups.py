@@ -39,7 +39,7 @@ class TimeSettings(t.NamedTuple):
     target_data_loss: float = TARGET_WITHOUT_SCHEDULE
     allows_no_loss: bool = False
     disaster_at: str = ""
-    target_is_typed: bool = False
+    target_is_extra_var: bool = False
     run_began: str = ""
 
 

@@ -48,9 +48,9 @@ __all__ = (
     "Event",
     "EventLogState",
     "build_event",
-    "fold_events",
     "list_skipped_deliveries",
     "read_needed_space",
+    "replay_events",
 )
 
 #: Backup ranks: from production; from another cluster; delivered by a cluster after it was replaced.
@@ -61,7 +61,7 @@ _STRUCTURAL = frozenset(("", "BAD_CONTENTS", "COMPONENT_MISSING", "LEDGER_BROKEN
 _Record = TypeVar("_Record", bound=EventRecord)
 
 
-def fold_events(events: Iterable[Event]) -> EventLogState:
+def replay_events(events: Iterable[Event]) -> EventLogState:
     """Return the state after ``events``."""
     return EventLogState().apply(events)
 

@@ -9,11 +9,11 @@ No side effects.
 
 from __future__ import annotations
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_count, format_seconds, format_time
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Fix, Problem, Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._store.backups.suspects import END_THE_DOUBT
 from ..._plan.facts.missing_backups import find_backup_obstacle
 from ..._plan.messages.backup_wording import explain_backup_obstacle
@@ -43,7 +43,7 @@ def check_clock(known: ReadinessInput) -> Facts:
     else:
         return
     correct = Way("if the store's clock is wrong, correct it (timedatectl set-ntp true)")
-    yield Finding("CLOCK_SKEW", Harm.NO_MARGIN, message, [correct, SHIP])
+    yield Finding("CLOCK_SKEW", Severity.NO_MARGIN, message, [correct, SHIP])
 
 
 def check_suspects(known: ReadinessInput) -> Facts:
@@ -62,7 +62,7 @@ def check_suspects(known: ReadinessInput) -> Facts:
     if newest.is_in_doubt:
         ways = END_THE_DOUBT
     evidence = Evidence(since=newest.taken_text or None)
-    yield Finding("SUSPECT", Harm.NO_MARGIN, message, ways, subject=newest.name, evidence=evidence)
+    yield Finding("SUSPECT", Severity.NO_MARGIN, message, ways, subject=newest.name, evidence=evidence)
 
 
 def check_unusable_backups(known: ReadinessInput) -> Facts:
@@ -77,7 +77,7 @@ def check_unusable_backups(known: ReadinessInput) -> Facts:
         SHIP._replace(text="if the delivery host still has the backup, ship it again"),
         BACK_UP._replace(text="otherwise, take a new backup"),
     ]
-    yield Finding(code, Harm.NO_MARGIN, message, ways, subject=backup.name)
+    yield Finding(code, Severity.NO_MARGIN, message, ways, subject=backup.name)
 
 
 def check_data_loss(known: ReadinessInput) -> Facts:
@@ -87,7 +87,7 @@ def check_data_loss(known: ReadinessInput) -> Facts:
         return
     if backup.taken is None or lost is None:
         message = f"the backup's age is unknown: {backup.name}"
-        yield Finding("DATA_LOSS", Harm.NO_BACKUPS, message, SHIP, subject=backup.name, evidence=Evidence(UNKNOWN))
+        yield Finding("DATA_LOSS", Severity.NO_BACKUPS, message, SHIP, subject=backup.name, evidence=Evidence(UNKNOWN))
         return
 
     target = format_seconds(known.allowed_loss)
@@ -113,7 +113,7 @@ def check_data_loss(known: ReadinessInput) -> Facts:
     message = f"{message} (target: {target}). {'' if is_cause_stated else cause.message}".rstrip(". ")
     yield Finding(
         "DATA_LOSS",
-        Harm.NO_BACKUPS,
+        Severity.NO_BACKUPS,
         message,
         cause.ways,
         subject=backup.name,
@@ -128,7 +128,9 @@ def check_schedule(known: ReadinessInput) -> Facts:
     for lateness in known.late:
         cause = explain_missing_backups(known)
         message = f"backups are late: {lateness}. {cause.message}".rstrip(". ")
-        yield Finding("LATE", Harm.NO_MARGIN, message, cause.ways, same_as=known.find_site_problem(*STOPPED_BACKUPS))
+        yield Finding(
+            "LATE", Severity.NO_MARGIN, message, cause.ways, same_as=known.find_site_problem(*STOPPED_BACKUPS)
+        )
 
 
 def explain_missing_backups(known: ReadinessInput) -> Problem:
@@ -148,11 +150,11 @@ def check_integrity(known: ReadinessInput) -> Facts:
     if not backup.get("verified") and not has_just_arrived:
         message = f"the backup that a recovery would use has never been verified: {name}"
         verify = Way("verify the stored backups", build_command("verify_backups"))
-        yield Finding("NOT_VERIFIED", Harm.NO_MARGIN, message, verify, subject=name, evidence=Evidence(UNKNOWN))
+        yield Finding("NOT_VERIFIED", Severity.NO_MARGIN, message, verify, subject=name, evidence=Evidence(UNKNOWN))
     if backup.get("complete") is False and backup.get("verdict") != "failed":
         lacks = "; ".join(str(reason["message"]) for reason in backup.get("reasons") or ()) or name
         escrow = Way("store the missing parts", build_command("escrow_parts"))
-        yield Finding("INCOMPLETE", Harm.NO_MARGIN, f"a required part is missing: {lacks}", escrow, subject=name)
+        yield Finding("INCOMPLETE", Severity.NO_MARGIN, f"a required part is missing: {lacks}", escrow, subject=name)
 
 
 CHECKS = (check_clock, check_suspects, check_unusable_backups, check_data_loss, check_schedule, check_integrity)

@@ -9,13 +9,13 @@ from __future__ import annotations
 import typing as t
 from datetime import datetime, timezone
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_time
 from ....module_utils._base.output.playbook_commands import build_rehearse_command, is_name_placeholder
 from ....module_utils._base.parsers.cron import CronError, parse_cron_schedule
 from ....module_utils._base.parsers.entered_times import parse_zoned_time
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ..._plan.next_steps.work import Kind
 from ..._plan.site import Backup
 from ..findings import AT_RISK, ATTESTED, BAD, PROVED, UNKNOWN, Assurance, Evidence, Fact, Facts, Finding
@@ -82,7 +82,7 @@ def build_stale_finding(known: ReadinessInput, dr_node: DrNodeCandidate) -> Find
             state = AT_RISK
     return Finding(
         "STALE",
-        Harm.NO_MARGIN,
+        Severity.NO_MARGIN,
         message,
         dr_node.preparation,
         subject=name,
@@ -97,7 +97,7 @@ def _build_unprepared_finding(known: ReadinessInput, dr_node: DrNodeCandidate) -
     then = f"{name} might not be able to decrypt the next scheduled backup"
     return Finding(
         "STALE_SOON",
-        Harm.NO_MARGIN,
+        Severity.NO_MARGIN,
         f"{name} must be prepared again: {dr_node.host.state['unprepared']}",
         dr_node.preparation,
         subject=name,
@@ -121,7 +121,7 @@ def _check_master_key(known: ReadinessInput, dr_node: DrNodeCandidate, backup: B
     why = f"no rehearsal has restored a scheduled backup on it {last}"
     message = f"{name} might not be able to decrypt new backups: {why}"
     rehearse = Way("run a rehearsal", build_rehearse_command(name))
-    return Finding("MASTER_KEY", Harm.CHORE, message, rehearse, subject=name, evidence=Evidence(UNKNOWN, joined))
+    return Finding("MASTER_KEY", Severity.CHORE, message, rehearse, subject=name, evidence=Evidence(UNKNOWN, joined))
 
 
 def _check_identity(known: ReadinessInput, host: StandbyHost) -> Facts:
@@ -136,7 +136,7 @@ def _check_identity(known: ReadinessInput, host: StandbyHost) -> Facts:
         confirmed = find_confirmation(known, code, name, claim, _list_proof_times(known, name))
         doubt = f"cannot confirm that {name} {unchanged}"
         evidence = Evidence(UNKNOWN, _read_join_time(known, name))
-        yield confirmed or Finding(code, Harm.CHORE, doubt, fix, subject=name, evidence=evidence)
+        yield confirmed or Finding(code, Severity.CHORE, doubt, fix, subject=name, evidence=evidence)
 
 
 def _read_join_time(known: ReadinessInput, name: str) -> str | None:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import shlex
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_time
 from ....module_utils._base.output.playbook_commands import (
     YOUR_NAME,
@@ -19,6 +18,7 @@ from ....module_utils._base.output.playbook_commands import (
 )
 from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.problems import Problem, Way, read_ways
+from ....module_utils._base.severity import Severity
 from ..._plan import host_kinds
 from ..._plan.next_steps.work import Kind
 from ..findings import AT_RISK, BAD, UNKNOWN, Evidence, Facts, Finding
@@ -47,7 +47,7 @@ def check_refusals(known: ReadinessInput) -> Facts:
         is_manual_fix_on_node = refusal.subject in names and not any(way.command or way.first for way in refusal.ways)
         yield Finding(
             refusal.code,
-            Harm.NO_MARGIN,
+            Severity.NO_MARGIN,
             f"a failover to {' or '.join(names)} {_describe_refusal(refusal)}",
             name_hosts_in_ways(refusal.ways, names) if is_manual_fix_on_node else refusal.ways,
             subject=names[0],
@@ -84,16 +84,20 @@ def check_recovery(known: ReadinessInput) -> Facts:
     unprepared = known.find_site_problem(*UNPREPARED)
     if not any(backup.get("published") and backup.get("verdict") != "failed" for backup in known.backups):
         stopped = known.find_site_problem(*STOPPED_BACKUPS, *UNPREPARED)
-        yield Finding("NO_BACKUP", Harm.NO_BACKUPS, "no intact backup is stored", SHIP, state=BAD, resolved_by=stopped)
+        yield Finding(
+            "NO_BACKUP", Severity.NO_BACKUPS, "no intact backup is stored", SHIP, state=BAD, resolved_by=stopped
+        )
     elif known.dr_nodes:
         message = "no DR node can restore a backup"
         ways = known.active_dr_nodes[0].preparation
         same = known.find_site_problem(Kind.NO_DR_NODE)
-        yield Finding("NO_RECOVERY", Harm.NO_DR_NODE, message, ways, state=BAD, same_as=same, resolved_by=unprepared)
+        yield Finding(
+            "NO_RECOVERY", Severity.NO_DR_NODE, message, ways, state=BAD, same_as=same, resolved_by=unprepared
+        )
     else:
         message, ways = _explain_missing_dr_node(known)
         same = known.find_site_problem(Kind.NO_DR_NODE)
-        yield Finding("NO_DR_NODE", Harm.NO_DR_NODE, message, ways, state=BAD, same_as=same, resolved_by=unprepared)
+        yield Finding("NO_DR_NODE", Severity.NO_DR_NODE, message, ways, state=BAD, same_as=same, resolved_by=unprepared)
 
 
 def _explain_missing_dr_node(known: ReadinessInput) -> tuple[str, list[Way]]:
@@ -135,7 +139,7 @@ def check_reachability(known: ReadinessInput) -> Facts:
         message = f"{name} {problem}. This report relies on the event log"
         state = rate_unusable_node(known) if known.is_queried else AT_RISK
         yield Finding(
-            "NODE_SILENT", Harm.NO_MARGIN, message, way, subject=name, state=state, evidence=Evidence(UNKNOWN)
+            "NODE_SILENT", Severity.NO_MARGIN, message, way, subject=name, state=state, evidence=Evidence(UNKNOWN)
         )
 
 
@@ -145,7 +149,7 @@ def check_occupation(known: ReadinessInput) -> Facts:
         if not host.state.get("is_rehearsing") and (way := _choose_way_to_empty(host)):
             message = f"{host.name} is not empty: {host.state['why']}"
             same = known.find_site_problem(*_OCCUPATIONS, node=host.name)
-            yield Finding("NODE_OCCUPIED", Harm.NO_MARGIN, message, way, subject=host.name, same_as=same)
+            yield Finding("NODE_OCCUPIED", Severity.NO_MARGIN, message, way, subject=host.name, same_as=same)
 
 
 def _choose_way_to_empty(host: StandbyHost) -> Way | None:
@@ -169,7 +173,7 @@ def check_recovery_config(known: ReadinessInput) -> Facts:
             code = str(reason["code"])
             claim = f"the config.yaml for a recovery on {host.name} is meant to differ from production's"
             attested = find_confirmation(known, code, host.name, claim) if reason["by_hand"] else None
-            yield attested or Finding(code, Harm.NO_MARGIN, reason["message"], read_ways(reason), subject=host.name)
+            yield attested or Finding(code, Severity.NO_MARGIN, reason["message"], read_ways(reason), subject=host.name)
 
 
 def check_plain_secrets(known: ReadinessInput) -> Facts:
@@ -185,7 +189,7 @@ def check_plain_secrets(known: ReadinessInput) -> Facts:
                 "store the secrets in a vault as dsm_secrets_content, rehearse, then delete them from the node",
                 shell=(shlex.join(["ssh", name, "sudo", "rm", shlex.quote(path)]),),
             )
-            yield attested or Finding("SECRETS_EXPOSED", Harm.KEYS_AT_RISK, message, delete, subject=name)
+            yield attested or Finding("SECRETS_EXPOSED", Severity.KEYS_AT_RISK, message, delete, subject=name)
 
 
 CHECKS = (

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.problems import Fix, Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.quorum import ENOUGH
 from ..._plan.facts.site_facts import lacks_last_backup
 from ..._plan.next_steps.work import Kind
@@ -31,9 +31,11 @@ def list_follow_ups(known: ReadinessInput) -> list[Fact]:
     return [fact for check in _FOLLOW_UPS for fact in check(known)]
 
 
-def _build_task(known: ReadinessInput, code: str, harm: Harm, message: str, ways: Fix, **links: t.Any) -> Finding:
+def _build_task(
+    known: ReadinessInput, code: str, severity: Severity, message: str, ways: Fix, **links: t.Any
+) -> Finding:
     """Return a task that has been outstanding since production changed."""
-    return Finding(code, harm, message, ways, evidence=Evidence(since=known.changed_at), **links)
+    return Finding(code, severity, message, ways, evidence=Evidence(since=known.changed_at), **links)
 
 
 def check_final_backup(known: ReadinessInput) -> Facts:
@@ -43,7 +45,7 @@ def check_final_backup(known: ReadinessInput) -> Facts:
         yield _build_task(
             known,
             "LAST_BACKUP",
-            Harm.KEYS_AT_RISK,
+            Severity.KEYS_AT_RISK,
             f"the former production cluster has no final backup: its latest writes exist only on {hosts}",
             Way("save the old cluster's keys", build_command("save_former_production")),
             same_as=known.find_site_problem(Kind.UNSAVED_CLUSTER),
@@ -57,7 +59,7 @@ def check_size(known: ReadinessInput) -> Facts:
         message = f"production has {len(known.members)} of {ENOUGH} nodes: one failure will stop it"
         expand = Way("add nodes", build_command("expand_cluster"))
         same = known.find_site_problem(Kind.TOO_FEW_NODES)
-        yield _build_task(known, "TOO_FEW_NODES", Harm.TOO_FEW_NODES, message, expand, same_as=same)
+        yield _build_task(known, "TOO_FEW_NODES", Severity.TOO_FEW_NODES, message, expand, same_as=same)
 
 
 def check_inventory(known: ReadinessInput) -> Facts:
@@ -69,7 +71,7 @@ def check_inventory(known: ReadinessInput) -> Facts:
     yield _build_task(
         known,
         "INVENTORY",
-        Harm.NO_DR_NODE,  # ``prepare_dr_node`` is refused until it has been updated.
+        Severity.NO_DR_NODE,  # ``prepare_dr_node`` is refused until it has been updated.
         f"the inventory is outdated: dsm_nodes must list {', '.join(known.members)}",
         Way("update the groups manually or, if 'discover' generated the inventory, run", build_command("discover")),
         same_as=known.find_site_problem(Kind.OUTDATED_INVENTORY),
@@ -100,7 +102,7 @@ def check_destination(known: ReadinessInput) -> Facts:
         message = "the backup destination was not set for these nodes: DSM still delivers to the previous one"
         ways = Way("check dsm_backup, then configure production's backups", build_command("configure_backup"))
     disabled = known.find_site_problem(Kind.BACKUPS_DISABLED, Kind.UNFINISHED_FAILOVER)
-    yield _build_task(known, "BACKUP_DESTINATION", Harm.NO_BACKUPS, message, ways, resolved_by=disabled)
+    yield _build_task(known, "BACKUP_DESTINATION", Severity.NO_BACKUPS, message, ways, resolved_by=disabled)
 
 
 def check_shipping(known: ReadinessInput) -> Facts:
@@ -113,7 +115,7 @@ def check_shipping(known: ReadinessInput) -> Facts:
     yield _build_task(
         known,
         "SHIPPING",
-        Harm.NO_BACKUPS,
+        Severity.NO_BACKUPS,
         "no backup has reached the store since production changed",
         Way("take and ship a backup", build_command("ship_backups", dsm_backup_now="true")),
         same_as=known.find_site_problem(Kind.BACKUPS_MISSING),
@@ -128,7 +130,7 @@ def check_watchers(known: ReadinessInput) -> Facts:
         else:
             message = f"the watcher on {host} monitors {', '.join(nodes)} instead of the current production nodes"
             yield _build_task(
-                known, "WATCHER", Harm.CHORE, message, Way("update the watcher", build_command("quorum_watch"))
+                known, "WATCHER", Severity.CHORE, message, Way("update the watcher", build_command("quorum_watch"))
             )
 
 
@@ -142,7 +144,7 @@ def check_labels(known: ReadinessInput) -> Facts:
             "set dsm_relabel_steps to the vendor's commands for moving a database to another data centre "
             "(docs/options/read-only-mode.md has the format), then label the nodes"
         )
-        yield _build_task(known, "LABELS", Harm.CHORE, message, Way(relabel, build_command("label_datacenters")))
+        yield _build_task(known, "LABELS", Severity.CHORE, message, Way(relabel, build_command("label_datacenters")))
 
 
 def check_dr_node(known: ReadinessInput) -> Facts:
@@ -158,11 +160,11 @@ def check_next_destination(known: ReadinessInput) -> Facts:
     if is_behind or not known.members:
         return
     for problem in known.inventory.destination_problems:
-        yield adopt_problem(problem, Harm.NO_MARGIN, "dsm_recovery_backup")
+        yield adopt_problem(problem, Severity.NO_MARGIN, "dsm_recovery_backup")
     for path in known.missing_directories:
         message = f"the store has no delivery directory for a restored cluster: {path}"
         fix = f"create {path} on the store for the account specified in dsm_recovery_backup"
-        yield Finding("SOURCE_UNREADABLE", Harm.NO_MARGIN, message, fix, subject="dsm_recovery_sources")
+        yield Finding("SOURCE_UNREADABLE", Severity.NO_MARGIN, message, fix, subject="dsm_recovery_sources")
 
 
 def check_rehearsal(known: ReadinessInput) -> Facts:
@@ -173,7 +175,7 @@ def check_rehearsal(known: ReadinessInput) -> Facts:
         return
     message = "no rehearsal has passed since production changed"
     running = known.find_site_problem(Kind.RUNNING_REHEARSAL)
-    yield _build_task(known, "REHEARSAL", Harm.CHORE, message, build_rehearsal_way(known), resolved_by=running)
+    yield _build_task(known, "REHEARSAL", Severity.CHORE, message, build_rehearsal_way(known), resolved_by=running)
 
 
 #: The checks that apply even if production has never changed

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_count
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.parsers.entered_times import check_rotation_time, parse_zoned_time
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.database.replication import REMEDIES
 from ....module_utils._cluster.quorum import ENOUGH
 from ..._plan.next_steps.work import MEMBERSHIP_CHANGES, NODES_DOWN, Kind
@@ -42,7 +42,7 @@ def check_members(known: ReadinessInput) -> Facts:
         evidence = Evidence(UNKNOWN, known.event_log.observed_at)
     yield Finding(
         "PRODUCTION",
-        Harm.NO_MARGIN,
+        Severity.NO_MARGIN,
         message,
         Way("check production's status", build_command("cluster_status")),
         evidence=evidence,
@@ -67,7 +67,7 @@ def check_copies(known: ReadinessInput) -> Facts:
         "fails, keys may become unavailable and recent writes may be lost"
     )
     unfinished = known.find_site_problem(*MEMBERSHIP_CHANGES)
-    yield Finding("TOO_FEW_COPIES", Harm.TOO_FEW_NODES, message, REMEDIES["NOT_ALL_DATA"], resolved_by=unfinished)
+    yield Finding("TOO_FEW_COPIES", Severity.TOO_FEW_NODES, message, REMEDIES["NOT_ALL_DATA"], resolved_by=unfinished)
 
 
 def check_settings(known: ReadinessInput) -> Facts:
@@ -75,16 +75,16 @@ def check_settings(known: ReadinessInput) -> Facts:
     for name, article in known.missing.items():
         message = f"{name} is not set, but a recovery requires it"
         fix = f"take the command for {name} from {article}"
-        yield Finding("TEMPLATE_MISSING", Harm.NO_DR_NODE, message, fix, subject=name, state=BAD)
+        yield Finding("TEMPLATE_MISSING", Severity.NO_DR_NODE, message, fix, subject=name, state=BAD)
     # An unreadable setting is only a risk, because a failover's command can supply it.
     for name, problem in known.inventory.unreadable.items():
-        yield adopt_problem(problem, Harm.NO_MARGIN, name)
+        yield adopt_problem(problem, Severity.NO_MARGIN, name)
     for choice in known.inventory.choices:
-        yield adopt_problem(choice.as_reason(), Harm.NO_MARGIN, choice.name)
+        yield adopt_problem(choice.as_reason(), Severity.NO_MARGIN, choice.name)
     for option in known.inventory.removed_options:
-        yield adopt_problem(option.as_reason(), Harm.NO_MARGIN, option.name)
+        yield adopt_problem(option.as_reason(), Severity.NO_MARGIN, option.name)
     for problem in check_rotation_time(known.rotated_at):
-        yield adopt_problem(problem, Harm.NO_MARGIN, source=UNKNOWN)
+        yield adopt_problem(problem, Severity.NO_MARGIN, source=UNKNOWN)
 
 
 def check_setup_refusals(known: ReadinessInput, found: t.Iterable[Fact]) -> Facts:
@@ -96,7 +96,7 @@ def check_setup_refusals(known: ReadinessInput, found: t.Iterable[Fact]) -> Fact
     for problem in known.setup_refusals:
         if problem.code not in reported:
             message = f"the inventory has a mistake: {problem.message}"
-            yield Finding(problem.code, Harm.NO_MARGIN, message, problem.ways, subject=problem.subject)
+            yield Finding(problem.code, Severity.NO_MARGIN, message, problem.ways, subject=problem.subject)
 
 
 def check_secrets(known: ReadinessInput) -> Facts:
@@ -121,7 +121,7 @@ def check_secrets(known: ReadinessInput) -> Facts:
         Way("store the missing parts", build_command("escrow_parts")),
     ]
     message = f"{problem}: if production is lost, no backup can be decrypted"
-    yield Finding("SECRETS_NOT_KEPT", Harm.NO_DR_NODE, message, ways, state=BAD)
+    yield Finding("SECRETS_NOT_KEPT", Severity.NO_DR_NODE, message, ways, state=BAD)
 
 
 def _find_storage_time(known: ReadinessInput) -> str:
@@ -149,11 +149,11 @@ def check_recovery_kit(known: ReadinessInput) -> Facts:
     build = Way("build a recovery kit", build_command("build_recovery_kit"))
     if not built:
         message = "there is no recovery kit, so a recovery depends on AWX or this controller"
-        yield Finding("NO_RECOVERY_KIT", Harm.CHORE, message, build)
+        yield Finding("NO_RECOVERY_KIT", Severity.CHORE, message, build)
         return
     if known.damaged_kit:
         message = f"the newest recovery kit is damaged: {known.damaged_kit} on the store does not match its checksum"
-        yield Finding("CHECKSUM", Harm.CHORE, message, [Way("delete the damaged kit"), build])
+        yield Finding("CHECKSUM", Severity.CHORE, message, [Way("delete the damaged kit"), build])
         return
 
     days = days or KIT_DAYS
@@ -166,7 +166,7 @@ def check_recovery_kit(known: ReadinessInput) -> Facts:
         yield Assurance("RECOVERY_KIT", f"the recovery kit was built on {since[:10]}", evidence)
         return
     message = f"{too_old}: it was built on {since[:10]}"
-    yield Finding("RECOVERY_KIT_OLD", Harm.CHORE, message, build, evidence=Evidence(since=since))
+    yield Finding("RECOVERY_KIT_OLD", Severity.CHORE, message, build, evidence=Evidence(since=since))
 
 
 CHECKS = (check_secrets, check_settings, check_members, check_copies, check_recovery_kit)

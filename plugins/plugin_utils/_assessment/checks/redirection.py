@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_time
 from ....module_utils._base.output.playbook_commands import build_rehearse_command
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._drills.redirection_try import describe_untried_claim
 from ..findings import PROVED, UNKNOWN, Assurance, Evidence, Fact, Facts, Finding
 from ..readiness_input import ReadinessInput, Result
@@ -62,7 +62,7 @@ def _judge_try(passed: t.Sequence[Result]) -> Fact:
         before = f"It last worked on {format_time(worked[-1]['tried_at'])}"
     message = f"client redirection failed a test on {day}: {last['problem']}. {before}"
     ways = [Way("fix the client redirection"), Way("run a rehearsal", build_rehearse_command(node))]
-    return Finding("REDIRECTION", Harm.NO_MARGIN, message, ways, subject=node, evidence=evidence)
+    return Finding("REDIRECTION", Severity.NO_MARGIN, message, ways, subject=node, evidence=evidence)
 
 
 CHECKS = (check_redirection,)

@@ -9,10 +9,10 @@ from __future__ import annotations
 import posixpath
 import re
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_count, format_duration_range, format_seconds
 from ....module_utils._base.output.playbook_commands import build_rehearse_command
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._drills.drill_record import ABORTED, PASSED
 from ....module_utils._store.drill_kinds import is_rehearsal
 from ..._plan import host_kinds
@@ -40,7 +40,9 @@ def check_recovery_time(known: ReadinessInput) -> Facts:
         message = "the recovery time is unknown: no rehearsal has passed yet"
         running = known.find_site_problem(Kind.RUNNING_REHEARSAL)
         rehearse = build_rehearsal_way(known)
-        yield Finding("RECOVERY_TIME", Harm.CHORE, message, rehearse, evidence=Evidence(UNKNOWN), resolved_by=running)
+        yield Finding(
+            "RECOVERY_TIME", Severity.CHORE, message, rehearse, evidence=Evidence(UNKNOWN), resolved_by=running
+        )
         return
     takes = f"a recovery takes {format_duration_range(estimate['low'], estimate['high'])}"
     if estimate["met"] is not False:
@@ -50,7 +52,7 @@ def check_recovery_time(known: ReadinessInput) -> Facts:
     if ttl := read_ttl(known.drills):
         fix += f". The service name's TTL adds {format_seconds(ttl)}. Lower it and rehearse again"
     message = f"{takes}, but the target is {format_seconds(estimate['target'])}"
-    yield Finding("RECOVERY_TIME", Harm.CHORE, message, fix, evidence=Evidence(PROVED))
+    yield Finding("RECOVERY_TIME", Severity.CHORE, message, fix, evidence=Evidence(PROVED))
 
 
 def check_last_drills(known: ReadinessInput) -> Facts:
@@ -66,7 +68,7 @@ def check_last_drills(known: ReadinessInput) -> Facts:
         leftover = known.find_site_problem(Kind.LEFTOVER_REHEARSAL, Kind.LEFTOVER_ISOLATION, node=host.name)
         yield Finding(
             "DRILL_FAILED",
-            Harm.NO_MARGIN,
+            Severity.NO_MARGIN,
             f"the last rehearsal or recovery on {host.name} did not pass: {drill.get('sentence')}{running}",
             Way("run a rehearsal", build_rehearse_command(host.name)),
             subject=host.name,
@@ -89,7 +91,7 @@ def check_rehearsed_settings(known: ReadinessInput) -> Facts:
     if changed := [name for name, digest in current.items() if digests.get(name, digest) != digest]:
         message = f"no rehearsal has passed with the current value of {', '.join(changed)}"
         rehearse = build_rehearsal_way(known)
-        yield Finding("SETTINGS_CHANGED", Harm.NO_MARGIN, message, rehearse, evidence=Evidence(UNKNOWN))
+        yield Finding("SETTINGS_CHANGED", Severity.NO_MARGIN, message, rehearse, evidence=Evidence(UNKNOWN))
 
 
 def check_damaged_records(known: ReadinessInput) -> Facts:
@@ -103,7 +105,7 @@ def check_damaged_records(known: ReadinessInput) -> Facts:
         if began and began[0] > last_passed:
             message = f"the result of a rehearsal or recovery is unknown, because its record is damaged: {path}"
             rehearse = build_rehearsal_way(known)
-            yield Finding("UNREADABLE", Harm.CHORE, message, rehearse, subject=name, evidence=Evidence(UNKNOWN))
+            yield Finding("UNREADABLE", Severity.CHORE, message, rehearse, subject=name, evidence=Evidence(UNKNOWN))
         else:
             message = f"a damaged rehearsal or recovery record is ignored: {path}"
             yield Assurance("UNREADABLE", message, Evidence(UNKNOWN), name)

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, ManualStep
 from ....module_utils._base.output.formatting import format_count, format_list
 from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.problems import Problem, Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.parsers import versions
 from ....module_utils._cluster.quorum import ENOUGH
 from ..._plan.next_steps.work import Kind
@@ -31,7 +31,7 @@ def check_spare_count(known: ReadinessInput) -> Facts:
     fixes = group_by_key((problem.ways, name) for name, problem in unusable.items())
     repairs = [way for ways, names in fixes.items() for way in name_hosts_in_ways(ways, names)]
     add = f"add {format_count(ENOUGH - number, 'empty node')} with production's DSM version to dsm_spare_nodes"
-    yield Finding("TOO_FEW_SPARES", Harm.CHORE, message, [*repairs, f"alternatively, {add}" if repairs else add])
+    yield Finding("TOO_FEW_SPARES", Severity.CHORE, message, [*repairs, f"alternatively, {add}" if repairs else add])
 
 
 def check_standby_locations(known: ReadinessInput) -> Facts:
@@ -52,7 +52,7 @@ def check_standby_locations(known: ReadinessInput) -> Facts:
     places = format_list(dict.fromkeys(exposed.values()))
     message = f"production shares a data centre with {format_list(exposed)}: after the loss of {places}, {outcome}"
     fix = "keep a prepared DR node and two spare nodes outside production's data centres, or correct dsm_datacenter"
-    yield Finding("SAME_DATACENTER", Harm.NO_MARGIN, message, fix, subject=",".join(exposed))
+    yield Finding("SAME_DATACENTER", Severity.NO_MARGIN, message, fix, subject=",".join(exposed))
 
 
 def _is_production_changing(known: ReadinessInput) -> bool:

@@ -9,10 +9,10 @@ from __future__ import annotations
 import shlex
 
 from ....module_utils._base.filesystem.full_store import STORE_FULL, advise_freeing_space
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_count, format_seconds, format_size
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.problems import Problem, Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._store.ad_hoc_commands import build_store_command
 from ....module_utils._store.retention.retention_notes import explain_hold
 from ....module_utils._store.retention.space_forecast import FORECAST_DAYS
@@ -41,7 +41,12 @@ def check_disk(known: ReadinessInput) -> Facts:
         same = _find_unusable_store(known)
         state = BAD if has_no_usable_backup else AT_RISK
         yield Finding(
-            "STORE_UNWRITABLE", Harm.KEYS_AT_RISK, message, repair._replace(shell=(look,)), state=state, same_as=same
+            "STORE_UNWRITABLE",
+            Severity.KEYS_AT_RISK,
+            message,
+            repair._replace(shell=(look,)),
+            state=state,
+            same_as=same,
         )
 
 
@@ -50,7 +55,7 @@ def check_python(known: ReadinessInput) -> Facts:
     if known.python_failure:
         message = f"the store's Python environment is broken: {known.python_failure}"
         rebuild = Way("ship backups to rebuild the store's Python environment", build_command("ship_backups"))
-        yield Finding("NO_PARAMIKO", Harm.NO_BACKUPS, message, rebuild)
+        yield Finding("NO_PARAMIKO", Severity.NO_BACKUPS, message, rebuild)
 
 
 def check_event_log(known: ReadinessInput) -> Facts:
@@ -61,7 +66,7 @@ def check_event_log(known: ReadinessInput) -> Facts:
         )
         ways = [Way("repair the event log", repair), Way("verify the stored backups", build_command("verify_backups"))]
         same = None if known.unwritable else _find_unusable_store(known)
-        yield Finding("LEDGER_BROKEN", Harm.NO_BACKUPS, message, ways, same_as=same)
+        yield Finding("LEDGER_BROKEN", Severity.NO_BACKUPS, message, ways, same_as=same)
 
 
 def check_space(known: ReadinessInput) -> Facts:
@@ -75,7 +80,7 @@ def check_space(known: ReadinessInput) -> Facts:
     )
     prune = "set or lower dsm_max_age or dsm_max_copies, and check that prune_backups runs daily"
     ways = [Way(f"{prune}. Alternatively, enlarge the file system")] if days else [Way(prune), *advise_freeing_space()]
-    yield Finding(STORE_FULL, Harm.NO_MARGIN, message, ways)
+    yield Finding(STORE_FULL, Severity.NO_MARGIN, message, ways)
 
 
 def check_history(known: ReadinessInput) -> Facts:
@@ -85,7 +90,7 @@ def check_history(known: ReadinessInput) -> Facts:
     holds = [] if [known.hold] == second else explain_hold(known.hold)
     holds += [problem for hold in second for problem in explain_hold(hold, known.second_store_group)]
     for problem in holds:
-        yield adopt_problem(problem, Harm.NO_MARGIN)
+        yield adopt_problem(problem, Severity.NO_MARGIN)
     if known.history:
         yield Assurance("HISTORY_REACH", known.history)
 
@@ -110,7 +115,7 @@ def check_second_stores(known: ReadinessInput) -> Facts:
             age, target = format_seconds(known.now - store.newest), format_seconds(known.allowed_loss)
             message = f"the second store on {store.name} is behind: its newest backup is {age} old (target: {target})"
         evidence = Evidence(UNKNOWN if store.failure else OBSERVED)
-        yield Finding("BEHIND", Harm.NO_MARGIN, message, _REPLICATE, subject=store.name, evidence=evidence)
+        yield Finding("BEHIND", Severity.NO_MARGIN, message, _REPLICATE, subject=store.name, evidence=evidence)
 
 
 def check_store_location(known: ReadinessInput) -> Facts:
@@ -129,7 +134,7 @@ def check_store_location(known: ReadinessInput) -> Facts:
     lost = f"the backups that {elsewhere[0]} lacks" if elsewhere else "all backups"
     message = f"the store is in the same data centre as production: if {stores[first]} is lost, so are {lost}"
     ways = [_REPLICATE] if elsewhere else [Way("add a host at another site to dsm_second_store"), _REPLICATE]
-    yield Finding("SAME_DATACENTER", Harm.NO_MARGIN, message, ways, subject=first)
+    yield Finding("SAME_DATACENTER", Severity.NO_MARGIN, message, ways, subject=first)
 
 
 CHECKS = (

@@ -11,11 +11,11 @@ lasts until DSM is upgraded.
 
 from __future__ import annotations
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_time
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command, is_name_placeholder
 from ....module_utils._base.parsers.json_documents import format_utc_time
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.parsers import versions
 from ....module_utils._drills import delivery_tries
 from ....module_utils._drills.delivery_tries import DELIVERY, FAILED, PULL, SCP_SECTION, DeliveryTry
@@ -48,7 +48,7 @@ def check_deliveries(known: ReadinessInput) -> Facts:
             message = f"{one.message}. This was tested on {format_time(one.at)}"
             variable = delivery_tries.VARIABLES[one.way]
             yield Finding(
-                one.code, Harm.NO_MARGIN, message, one.ways, subject=variable, evidence=Evidence(since=one.at)
+                one.code, Severity.NO_MARGIN, message, one.ways, subject=variable, evidence=Evidence(since=one.at)
             )
 
 
@@ -81,7 +81,7 @@ def judge_scp_doubt(known: ReadinessInput, doubt: str, since: str | None = None)
     )
     ways = [Way(ask), Way("then repeat the test", build_command("check_setup"))]
     message = f"a restored cluster might not be able to deliver its backups: {doubt}"
-    return Finding(_SCP, Harm.NO_MARGIN, message, ways, subject=release, evidence=Evidence(UNKNOWN, since))
+    return Finding(_SCP, Severity.NO_MARGIN, message, ways, subject=release, evidence=Evidence(UNKNOWN, since))
 
 
 CHECKS = (check_deliveries, check_protocol)

@@ -10,12 +10,12 @@ Spare nodes that report their DSM version are checked in ``spare_nodes.py``.
 
 from __future__ import annotations
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, ManualStep
 from ....module_utils._base.output.formatting import format_list, format_time
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_prepare_command
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.parsers import versions
 from ....module_utils._drills.rehearsal_scope import read_scope
 from ..._plan.facts.upgrade_facts import OldNode, describe_rollback_node, find_last_version_change
@@ -42,7 +42,9 @@ def check_rehearsed_version(known: ReadinessInput) -> Facts:
         rehearse = rehearse._replace(command=rehearse.command._replace(variables=variables))
     ways = [BACK_UP, rehearse]
     message = f"no rehearsal has passed with DSM {known.release}"
-    yield Finding("SETTINGS_CHANGED", Harm.NO_MARGIN, message, ways, subject=known.release, evidence=Evidence(UNKNOWN))
+    yield Finding(
+        "SETTINGS_CHANGED", Severity.NO_MARGIN, message, ways, subject=known.release, evidence=Evidence(UNKNOWN)
+    )
 
 
 def _read_rehearsed_version(drill: Result) -> str:
@@ -97,7 +99,7 @@ def _build_unconfirmed_finding(known: ReadinessInput, names: list[str], changed_
         f"{format_list(names)} might not be able to join a restored cluster: production has run DSM {known.release} "
         f"since {format_time(changed_at, clock=False)}, and no run has seen that version there"
     )
-    return Finding(_NODE_RELEASE, Harm.CHORE, message, ways, subject=",".join(names), evidence=Evidence(UNKNOWN))
+    return Finding(_NODE_RELEASE, Severity.CHORE, message, ways, subject=",".join(names), evidence=Evidence(UNKNOWN))
 
 
 def check_held_nodes(known: ReadinessInput) -> Facts:
@@ -115,14 +117,14 @@ def _judge_rollback_node(known: ReadinessInput, node: OldNode) -> Fact:
     successors = [dr_node for dr_node in known.dr_nodes if dr_node.host.name in known.upgrade.prepared]
     if not any(dr_node.host.state and dr_node.can_recover for dr_node in successors):
         wait = _build_waiting_way(node, f"{format_list(known.upgrade.prepared)} can take over")
-        return Finding(ROLLBACK_NODE, Harm.CHORE, message, wait, subject=name)
+        return Finding(ROLLBACK_NODE, Severity.CHORE, message, wait, subject=name)
     upgrade = Way(
         first=(ManualStep(Action.INSTALL, (name,), known.release),),
         command=build_prepare_command(name),
         text=f"prepare {name}",
         loss=f"Upgrading {name} ends the option of a rollback to DSM {node.release}.",
     )
-    return Finding(ROLLBACK_NODE, Harm.CHORE, message, upgrade, subject=name)
+    return Finding(ROLLBACK_NODE, Severity.CHORE, message, upgrade, subject=name)
 
 
 def _build_waiting_finding(known: ReadinessInput, node: OldNode) -> Finding:
@@ -134,7 +136,7 @@ def _build_waiting_finding(known: ReadinessInput, node: OldNode) -> Finding:
     message = (
         f"{name} can restore only backups from before the upgrade: its master key is sealed for DSM {node.release}"
     )
-    return Finding("STALE", Harm.CHORE, message, _build_waiting_way(node, until), subject=name)
+    return Finding("STALE", Severity.CHORE, message, _build_waiting_way(node, until), subject=name)
 
 
 def _build_waiting_way(node: OldNode, until: str) -> Way:

@@ -49,7 +49,7 @@ class ChosenMember:
 def query_member(task: JobTask, options: MemberQueryOptions) -> JobResult:
     member = task.target
     arguments = {
-        "timeout": task.seconds("witnesses_timeout"),
+        "timeout": task.seconds("peer_query_timeout"),
         "config_path": task.setting("dsm_config_path", member),
         **omit_unset(version_argv=task.setting("dsm_version_argv", member)),
     }

@@ -25,10 +25,10 @@ def plan_status(task: JobTask, **options: object) -> Result:
 def plan_status_with(task: JobTask, variables: Result, evaluate: Evaluate, options: t.Mapping[str, object]) -> Result:
     """Return :func:`plan_status` with the settings in these variables."""
     known: Result = ChainMap({JUST_OBSERVED: True}, t.cast("dict[str, t.Any]", variables))
-    typed = task.definition.get_variable_manager().extra_vars
+    extra_vars = task.definition.get_variable_manager().extra_vars
     try:
         params = plan_call.validate_options({"goal": "status", **options})
-        planned = plan_call.make_plan(params, known, evaluate, task.is_preview, typed)
+        planned = plan_call.make_plan(params, known, evaluate, task.is_preview, extra_vars)
     except DsmError as error:
         return {**error.as_result(), "failed": True}
     plan_call.announce_next_step(planned)

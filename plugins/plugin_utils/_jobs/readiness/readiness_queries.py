@@ -25,7 +25,7 @@ def query_for_readiness(task: JobTask) -> JobResult:
     host = task.target
     hosts = ReadinessHosts.from_options(task.read_variable, task.settings)
     is_a_store = host in (hosts.store, *hosts.list_second_stores(has_quorum=True))
-    has_chosen_timeout = "ansible_ssh_timeout" in value_origins.list_typed_names(task.hostvars)
+    has_chosen_timeout = "ansible_ssh_timeout" in value_origins.list_extra_var_names(task.hostvars)
     if not is_a_store and not has_chosen_timeout:
         ssh_arguments.limit_login_time(task.connection, _LOGIN_SECONDS)
     if host in hosts.members:

@@ -28,7 +28,7 @@ FILES = (
     "_base/errors.py",
     "_base/filesystem/atomic_write.py",
     "_base/filesystem/text_encoding.py",
-    "_base/harm.py",
+    "_base/severity.py",
     "_base/manual_steps.py",
     "_base/names.py",
     "_base/output/playbook_commands.py",

@@ -176,7 +176,7 @@ class ObservedRun:
             return {}
         given = {
             "disaster_at": site.disaster_at,
-            "target": site.literal_target if site.target_is_typed else None,
+            "target": site.literal_target if site.target_is_extra_var else None,
         }
         news = {name: [value, site.now] for name, value in given.items() if value is not None}
         if "disaster_at" in news:

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.parsers import versions
 from ..facts.backup_choice import choose_best_backup, should_decrypt
 from ..facts.site_facts import awaits_saving
@@ -46,16 +46,18 @@ def find_missing_dr_node(situation: Situation) -> Work | None:
     if not reachable:
         unreachable = f"No DR node is reachable ({format_hosts(dr_nodes)}), so a failover is not possible."
         ways = _list_new_node_ways(dr_nodes, situation)
-        return build_work(Kind.NO_DR_NODE, Harm.NO_DR_NODE, dr_nodes, unreachable if dr_nodes else _UNPREPARED, ways)
+        return build_work(
+            Kind.NO_DR_NODE, Severity.NO_DR_NODE, dr_nodes, unreachable if dr_nodes else _UNPREPARED, ways
+        )
 
     host, ways = _choose_preparation(reachable, able, situation)
     cautions = _list_upgrade_cautions(host, reachable, situation)
     if not able:
-        return build_work(Kind.NO_DR_NODE, Harm.NO_DR_NODE, dr_nodes, _UNPREPARED, ways, cautions)
+        return build_work(Kind.NO_DR_NODE, Severity.NO_DR_NODE, dr_nodes, _UNPREPARED, ways, cautions)
     finding = f"No reachable DR node will be able to decrypt new backups, and {host} is not prepared."
     if host in able:
         finding = f"{host} must be prepared again: {reasons[host]}."
-    return build_work(Kind.NO_DR_NODE, Harm.NO_MARGIN, dr_nodes, finding, ways, cautions)
+    return build_work(Kind.NO_DR_NODE, Severity.NO_MARGIN, dr_nodes, finding, ways, cautions)
 
 
 def _list_dr_nodes(situation: Situation) -> list[str]:

@@ -9,11 +9,11 @@ No side effects.
 
 from __future__ import annotations
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from .outages import list_failover_ways
 from .protection_gaps import find_unusable_store
 from .situation import Situation
@@ -33,8 +33,8 @@ def find_inventory_fault(situation: Situation, has_other_clusters: bool) -> Work
 
 
 def _build_fault(hosts: tuple[str, ...], finding: str, ways: list[Way], situation: Situation) -> Work:
-    harm = Harm.NO_MARGIN if situation.production.works else Harm.NO_SERVICE
-    return build_work(Kind.OUTDATED_INVENTORY, harm, hosts, finding, ways, forbids_start=True)
+    severity = Severity.NO_MARGIN if situation.production.works else Severity.NO_SERVICE
+    return build_work(Kind.OUTDATED_INVENTORY, severity, hosts, finding, ways, forbids_start=True)
 
 
 def _find_confused_host(situation: Situation, has_other_clusters: bool) -> Work | None:
@@ -46,8 +46,8 @@ def _find_confused_host(situation: Situation, has_other_clusters: bool) -> Work 
     finding = f"The inventory's address for {host} belongs to {situation.name_node(host)}."
     correct = ManualStep(Action.REPAIR, (host,), f"correct the address of {host} in the inventory")
     # The steps for another cluster could name the wrong machine, so the correction is listed before them.
-    harm = Harm.TWO_CLUSTERS if has_other_clusters else Harm.NO_MARGIN
-    return build_work(Kind.OWN_CONNECTION, harm, (host,), finding, Way(first=(correct,)))
+    severity = Severity.TWO_CLUSTERS if has_other_clusters else Severity.NO_MARGIN
+    return build_work(Kind.OWN_CONNECTION, severity, (host,), finding, Way(first=(correct,)))
 
 
 def _list_unqueried(hosts: tuple[str, ...], situation: Situation) -> tuple[str, ...]:
@@ -114,10 +114,10 @@ def _find_unidentified_production(situation: Situation, has_other_clusters: bool
         finding = (
             "Cannot tell which cluster is production: several are running, and the backup store has no record yet."
         )
-        return build_work(Kind.UNDETERMINED, Harm.NO_BACKUPS, listed, finding, declare)
+        return build_work(Kind.UNDETERMINED, Severity.NO_BACKUPS, listed, finding, declare)
     # The service name may point to a member that has failed, so the repair of that member is listed first.
     finding = (
         "Cannot confirm which cluster is production: clients were not detected on a running node, and the backup store "
         "has no record yet."
     )
-    return build_work(Kind.UNDETERMINED, Harm.NO_MARGIN, listed, finding, declare)
+    return build_work(Kind.UNDETERMINED, Severity.NO_MARGIN, listed, finding, declare)

@@ -12,10 +12,10 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, ManualStep
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.event_log import EventLog
 from ..facts.cluster_overview import BEGUN, REPLACED, ClusterOverview
 from ..messages.move_wording import has_equal_sites
@@ -30,7 +30,7 @@ from .inventory_needs import add_inventory_needs
 from .replaced_cluster import build_replaced_cluster_work
 from .situation import Situation
 from .unfinished_move import find_unfinished_move
-from .work import Groups, Kind, Work, build_work, list_hosts, sort_by_harm
+from .work import Groups, Kind, Work, build_work, list_hosts, sort_by_severity
 
 
 def list_open_work(
@@ -47,7 +47,7 @@ def list_work_for_summary(situation: Situation) -> list[Work]:
     except Exception as error:
         finding = f"The next steps could not be determined because of an internal error: {error!r}."
         runbook = Way(first=(ManualStep(Action.REPAIR, detail="follow the runbook (docs/disaster-runbook.md)"),))
-        return [build_work(Kind.UNDETERMINED, Harm.CHORE, (), finding, runbook)]
+        return [build_work(Kind.UNDETERMINED, Severity.CHORE, (), finding, runbook)]
 
 
 def _list_planned_work(situation: Situation) -> list[Work]:
@@ -61,7 +61,7 @@ def _list_planned_work(situation: Situation) -> list[Work]:
         items += _list_outage_work(items, situation)
     elif not _is_production_disputed(situation):
         items += _list_production_work(situation)
-    return sort_by_harm(_plan_ways(work, situation) for work in items)
+    return sort_by_severity(_plan_ways(work, situation) for work in items)
 
 
 def _build_doubt_work(situation: Situation) -> Work:
@@ -77,7 +77,7 @@ def _build_doubt_work(situation: Situation) -> Work:
     if mount := protection_gaps.find_mount_step(situation):
         # The missing records would identify production. Without a quorum, nothing shows whether there were any.
         ways.insert(0, Way(first=(mount,)))
-    return build_work(Kind.UNDETERMINED, Harm.NO_SERVICE, listed, finding, ways)
+    return build_work(Kind.UNDETERMINED, Severity.NO_SERVICE, listed, finding, ways)
 
 
 def _plan_ways(work: Work, situation: Situation) -> Work:
@@ -252,4 +252,4 @@ def _find_kubectl_problem(situation: Situation) -> Work | None:
     if not problem:
         return None
     repair = build_fixing_way((), problem.ways)
-    return build_work(Kind.NODE_FAULT, Harm.NO_MARGIN, situation.production_hosts, f"{problem.message}.", repair)
+    return build_work(Kind.NODE_FAULT, Severity.NO_MARGIN, situation.production_hosts, f"{problem.message}.", repair)

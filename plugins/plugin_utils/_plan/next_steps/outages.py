@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import AnsibleCommand, build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way, capitalise
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.parsers import versions
 from ....module_utils._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
@@ -79,7 +79,7 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
         # Only the store can show that production has moved, or that a responding host can decrypt a backup.
         ways.append(start_store)
     finding = f"{capitalise(situation.production_name)} is not operational."
-    return build_work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, finding, ways, cautions)
+    return build_work(Kind.OUTAGE, Severity.NO_SERVICE, hosts, finding, ways, cautions)
 
 
 def _may_have_unknown_members(situation: Situation) -> bool:
@@ -107,7 +107,7 @@ def build_untrusted_api_work(situation: Situation, problem: str) -> Work:
     """Return the work item for a production cluster whose state is unknown because its certificate is not trusted."""
     finding = f"Cannot tell whether production is operational, because its certificate is not trusted: {problem}."
     trust = ManualStep(Action.REPAIR, detail=remedies.TRUST_CERTIFICATE.text)
-    return build_work(Kind.OUTAGE, Harm.NO_SERVICE, situation.production_hosts, finding, Way(first=(trust,)))
+    return build_work(Kind.OUTAGE, Severity.NO_SERVICE, situation.production_hosts, finding, Way(first=(trust,)))
 
 
 def _build_repair_way(hosts: tuple[str, ...]) -> Way:
@@ -252,7 +252,7 @@ def find_missing_login(situation: Situation) -> Work | None:
     hosts = situation.production_hosts
     finding = "Production is operational, but this controller cannot log in to any of its nodes to check them."
     repair = ManualStep(Action.REPAIR, hosts, f"restore SSH access from this controller to {join_hosts(hosts)}")
-    return build_work(Kind.OWN_CONNECTION, Harm.NO_MARGIN, hosts, finding, Way(first=(repair,)))
+    return build_work(Kind.OWN_CONNECTION, Severity.NO_MARGIN, hosts, finding, Way(first=(repair,)))
 
 
 def find_misdirected_clients(situation: Situation) -> Work | None:
@@ -264,7 +264,7 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
     ways = refusals[0].ways
     hosts = situation.production_hosts
     work = build_work(
-        Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, hosts, f"Clients are not using {situation.production_name}."
+        Kind.CLIENTS_ELSEWHERE, Severity.NO_SERVICE, hosts, f"Clients are not using {situation.production_name}."
     )
     production = site.production_with_quorum()
     running = situation.name_hosts(production.up - production.guests) if production else hosts
@@ -287,8 +287,8 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
     if remedies.FIND_CLIENTS in ways:
         caution = "Before you start any node, find out which cluster clients are using."
         keeping_ways = _list_ways_to_keep_rehearsal(situation)
-        harm = Harm.TWO_CLUSTERS if keeping_ways else work.harm
-        return replace(work, harm=harm, cautions=(caution,), ways=keeping_ways)
+        severity = Severity.TWO_CLUSTERS if keeping_ways else work.severity
+        return replace(work, severity=severity, cautions=(caution,), ways=keeping_ways)
     return None
 
 
@@ -326,8 +326,8 @@ def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | N
         # These hosts cannot rejoin while they hold another cluster, whose work item has the steps.
         ways = []
     working = len(production.up - production.guests)
-    harm = Harm.TOO_FEW_NODES if working < ENOUGH else Harm.NO_MARGIN
-    return build_work(Kind.MEMBER_DOWN, harm, down, f"Production is running without {format_hosts(down)}.", ways)
+    severity = Severity.TOO_FEW_NODES if working < ENOUGH else Severity.NO_MARGIN
+    return build_work(Kind.MEMBER_DOWN, severity, down, f"Production is running without {format_hosts(down)}.", ways)
 
 
 def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:

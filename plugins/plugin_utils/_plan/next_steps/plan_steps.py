@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ..._common.summary_fields import Entry, SummaryFields
 from ..facts.cluster_overview import BEGUN, ClusterOverview
 from ..facts.goal_facts import find_move_sides
@@ -124,7 +124,9 @@ def _list_new_warnings(selected: t.Sequence[Work], planned: Plan) -> list[str]:
     """Return the findings that are not already covered by the run's result, Clients field or warning."""
     warnings: list[str] = []
     for work in selected:
-        is_reported = work.harm is Harm.NO_SERVICE or (work.harm is Harm.TWO_CLUSTERS and bool(planned.warning))
+        is_reported = work.severity is Severity.NO_SERVICE or (
+            work.severity is Severity.TWO_CLUSTERS and bool(planned.warning)
+        )
         if work.message and not is_reported:
             warnings.append(work.message)
         warnings += work.cautions

@@ -10,11 +10,11 @@ No side effects.
 from __future__ import annotations
 
 from ....module_utils._base.filesystem.full_store import DISK_IS_FULL
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.parsers import versions
 from ....module_utils._cluster.quorum import ENOUGH
 from ..facts.missing_backups import BackupCause, BackupObstacle, find_backup_obstacle
@@ -48,7 +48,7 @@ def find_unusable_store(situation: Situation) -> Work | None:
     else:
         finding = f"The event log on {store} is damaged, so nothing can be recorded."
         ways = [Way("print the command that repairs the event log", build_command("verify_backups"))]
-    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, ways)
+    return build_work(Kind.STORE_UNUSABLE, Severity.NO_BACKUPS, (store,), finding, ways)
 
 
 def find_mount_step(situation: Situation) -> ManualStep | None:
@@ -68,7 +68,7 @@ def find_missing_records(situation: Situation) -> Work | None:
         return None
     store = situation.groups.store
     finding = f"The backup store ({store}) is empty, so it cannot show which cluster is production."
-    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, Way(first=(mount,)))
+    return build_work(Kind.STORE_UNUSABLE, Severity.NO_BACKUPS, (store,), finding, Way(first=(mount,)))
 
 
 def find_emptied_store(situation: Situation) -> Work | None:
@@ -83,7 +83,7 @@ def find_emptied_store(situation: Situation) -> Work | None:
     # The disk may have missed a change of production while it was not mounted, and shipping would then be refused.
     remount = Way("check the status for the remaining steps", build_command("cluster_status"), first=(mount,))
     use_new_store = Way("ship the delivered backups to the new store", build_command("ship_backups"))
-    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, [remount, use_new_store])
+    return build_work(Kind.STORE_UNUSABLE, Severity.NO_BACKUPS, (store,), finding, [remount, use_new_store])
 
 
 def find_outdated_store(situation: Situation) -> Work | None:
@@ -101,7 +101,7 @@ def find_outdated_store(situation: Situation) -> Work | None:
         "cluster's data."
     )
     declare = build_going_back_way(Condition(When.CLIENTS_USE, situation.production_hosts), situation, loss="")
-    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, declare)
+    return build_work(Kind.STORE_UNUSABLE, Severity.NO_BACKUPS, (store,), finding, declare)
 
 
 def find_missing_backups(situation: Situation) -> Work | None:
@@ -116,7 +116,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
     if production.backup_config_problem:
         configure = Way(command=build_command("configure_backup"), text="configure production's backups")
         finding = "Production is not running with any backup settings."
-        return build_work(Kind.BACKUPS_DISABLED, Harm.NO_BACKUPS, hosts, finding, configure)
+        return build_work(Kind.BACKUPS_DISABLED, Severity.NO_BACKUPS, hosts, finding, configure)
 
     stored = [backup for backup in site.backups if backup.cluster == production.name and not backup.is_damaged]
     is_any_verified = any(backup.verified for backup in stored)
@@ -132,7 +132,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
         way = build_fixing_way((), obstacle.problem.ways, then=way)
     elif obstacle.cause is BackupCause.NOT_DELIVERED:
         way = way._replace(first=(ManualStep(Action.REPAIR, detail=_CHECK_BACKUP_JOB),))
-    return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, hosts, f"{finding} {cause}", way)
+    return build_work(Kind.BACKUPS_MISSING, Severity.NO_BACKUPS, hosts, f"{finding} {cause}", way)
 
 
 def _find_unreadable_deliveries(situation: Situation) -> Work | None:
@@ -143,7 +143,7 @@ def _find_unreadable_deliveries(situation: Situation) -> Work | None:
     problem = site.delivery_problems[0]
     finding = explain_backup_obstacle(BackupObstacle(BackupCause.SOURCE_UNREADABLE, problem=problem)).message
     repair = build_fixing_way((), problem.ways or [Way("repair the delivery host")])
-    return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, situation.production_hosts, finding, repair)
+    return build_work(Kind.BACKUPS_MISSING, Severity.NO_BACKUPS, situation.production_hosts, finding, repair)
 
 
 def _find_return_without_backup(situation: Situation) -> Work | None:
@@ -160,7 +160,7 @@ def _find_return_without_backup(situation: Situation) -> Work | None:
     check = ManualStep(Action.REPAIR, detail="make sure that dsm_backup specifies this cluster's backup destination")
     way = Way("take and ship a backup", build_command("ship_backups", dsm_backup_now="true"), first=(check,))
     finding = "No backup has reached the store since this cluster became production again."
-    return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, situation.production_hosts, finding, way)
+    return build_work(Kind.BACKUPS_MISSING, Severity.NO_BACKUPS, situation.production_hosts, finding, way)
 
 
 def find_too_few_nodes(situation: Situation) -> Work | None:
@@ -176,7 +176,7 @@ def find_too_few_nodes(situation: Situation) -> Work | None:
         return None
     ways = _list_expansion_ways(situation) if is_restored else [_build_joining_way(situation)]
     finding = "With fewer than three nodes, one failure will stop production."
-    return build_work(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, situation.production_hosts, finding, ways)
+    return build_work(Kind.TOO_FEW_NODES, Severity.TOO_FEW_NODES, situation.production_hosts, finding, ways)
 
 
 def _list_unfinished_joins(production: Cluster, site: Site) -> frozenset[str]:
@@ -269,4 +269,4 @@ def find_outdated_inventory(situation: Situation) -> Work | None:
     finding = (
         f"The inventory is outdated: dsm_nodes does not list production ({format_hosts(situation.production_hosts)})."
     )
-    return build_work(Kind.OUTDATED_INVENTORY, Harm.NO_DR_NODE, situation.groups.nodes, finding, way)
+    return build_work(Kind.OUTDATED_INVENTORY, Severity.NO_DR_NODE, situation.groups.nodes, finding, way)

@@ -12,11 +12,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup
 from ..facts.client_facts import explain_client_reach
@@ -60,7 +60,7 @@ def build_failover_way(target: ClusterOverview, situation: Situation, is_restore
 def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a failover that has not restored a backup yet."""
     finding = f"A failover to {begun.short_names} has begun, but has not restored a backup yet."
-    work = build_work(Kind.BEGUN_RECOVERY, Harm.NO_SERVICE, begun.hosts, finding)
+    work = build_work(Kind.BEGUN_RECOVERY, Severity.NO_SERVICE, begun.hosts, finding)
     if not situation.production.works:
         return _add_ways_during_outage(work, begun, situation)
     cancel = Way(
@@ -70,7 +70,7 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     )
     cancel = _leave_cluster_if_needed(cancel, begun, situation)
     if not begun.led:
-        work = replace(work, harm=Harm.KEYS_AT_RISK if begun.requested else Harm.NO_DR_NODE)
+        work = replace(work, severity=Severity.KEYS_AT_RISK if begun.requested else Severity.NO_DR_NODE)
     if not begun.requested:
         return replace(work, ways=(cancel,))
     # An operator who requests an earlier backup may know that production's data is corrupt.
@@ -189,7 +189,7 @@ def _has_chosen_wrong_host(begun: ClusterOverview, situation: Situation) -> bool
 def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a second recovery, which is left alone unless it blocks the first one."""
     finding = f"{second.short_names} holds a second recovery."
-    work = build_work(Kind.LEFTOVER_RECOVERY, Harm.NO_SERVICE, second.hosts, finding)
+    work = build_work(Kind.LEFTOVER_RECOVERY, Severity.NO_SERVICE, second.hosts, finding)
     if second.kind == BEGUN and _is_mistaken_for_production(second, situation):
         return replace(work, ways=(_build_clearing_way(second, situation),))
     return replace(work, cautions=(f"Do not change {second.names} until {first.names} is serving clients.",))
@@ -203,8 +203,8 @@ def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work
     if leftover.kind == ABANDONED:
         finding = f"The restored cluster on {names} is no longer needed: production now runs on {production}."
     is_reachable = leftover.led or (leftover.works and not leftover.is_isolated)
-    harm = Harm.TWO_CLUSTERS if is_reachable else Harm.NO_DR_NODE
-    work = build_work(Kind.LEFTOVER_RECOVERY, harm, leftover.hosts, finding)
+    severity = Severity.TWO_CLUSTERS if is_reachable else Severity.NO_DR_NODE
+    work = build_work(Kind.LEFTOVER_RECOVERY, severity, leftover.hosts, finding)
     wipe = Way(command=build_abort_command(leftover, situation), text=f"wipe {leftover.names}")
     cluster = situation.site.clusters.get(leftover.name)
     if cluster and leftover.works and lacks_last_backup(cluster, situation.site):
@@ -227,7 +227,7 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
     wipe = _build_wiping_way(restored, situation)
     if not restored.works:
         finding = f"The restored cluster on {restored.short_names} is not operational."
-        return build_work(Kind.OPEN_RECOVERY, Harm.NO_DR_NODE, hosts, finding, wipe)
+        return build_work(Kind.OPEN_RECOVERY, Severity.NO_DR_NODE, hosts, finding, wipe)
 
     production = format_hosts(situation.production_hosts)
     is_cut_off = restored.is_isolated and not restored.led
@@ -239,7 +239,9 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
         finding = (
             f"Production ({production}) is operational. The restored cluster on {restored.short_names} is isolated."
         )
-    work = build_work(Kind.OPEN_RECOVERY, Harm.TWO_CLUSTERS, hosts, " ".join([finding, *_describe_choice(restored)]))
+    work = build_work(
+        Kind.OPEN_RECOVERY, Severity.TWO_CLUSTERS, hosts, " ".join([finding, *_describe_choice(restored)])
+    )
     if restored.led:
         return replace(work, ways=tuple(_list_ways_while_used(restored, wipe, situation)), forbids_start=True)
     if is_use_unknown and not is_cut_off:
@@ -299,7 +301,7 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
         ways = _list_ways_without_quorum(restored, missing, situation)
     hosts = tuple(restored.hosts)
     forbids_start = restored.led or not can_return
-    return build_work(Kind.OPEN_RECOVERY, Harm.NO_SERVICE, hosts, " ".join(findings), ways, cautions, forbids_start)
+    return build_work(Kind.OPEN_RECOVERY, Severity.NO_SERVICE, hosts, " ".join(findings), ways, cautions, forbids_start)
 
 
 def _list_hosts_missing_for_quorum(restored: ClusterOverview, situation: Situation) -> tuple[str, ...]:

@@ -12,10 +12,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ..facts.cluster_overview import RECOVERED, ClusterOverview
 from ..facts.site_facts import can_serve_again
 from .advance_plans import plan_way
@@ -47,7 +47,9 @@ def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_u
     :param is_use_unknown: true if the run cannot tell which cluster clients are using
     """
     production = situation.production
-    work = build_work(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, old.hosts, _describe_replaced_cluster(old, situation))
+    work = build_work(
+        Kind.REPLACED_CLUSTER, Severity.TWO_CLUSTERS, old.hosts, _describe_replaced_cluster(old, situation)
+    )
     if old.led:
         return replace(work, ways=tuple(_list_ways_while_used(old, situation)), forbids_start=old.works)
     if is_use_unknown and old.works:

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.formatting import format_time
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ....module_utils._base.parsers.json_documents import parse_utc_time
 from ....module_utils._base.problems import Way
+from ....module_utils._base.severity import Severity
 from ....module_utils._cluster.quorum import ENOUGH
 from ..facts.goal_facts import MoveSides, find_move_sides
 from ..messages.move_wording import clients_have_moved
@@ -44,14 +44,14 @@ def find_unfinished_move(situation: Situation) -> Work | None:
     way = way._replace(first=(*_list_delivery_repairs(situation), *way.first))
     unreachable = _list_unreachable_hosts(situation)
     if not unreachable:
-        return build_work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, "", way)
+        return build_work(Kind.UNFINISHED_MOVE, Severity.NO_MARGIN, hosts, "", way)
     start = ManualStep(Action.START, unreachable)
     with_them = way._replace(condition=Condition(When.MAY_RETURN, unreachable), first=(start, *way.first))
     without_them = _build_stage_way(move.dead.union(unreachable), situation)
     still_needed = {host for step in without_them.first if step.action is Action.START for host in step.hosts}
     given_up = tuple(host for host in unreachable if host not in still_needed)
     without_them = without_them._replace(condition=Condition(When.STAYS_DOWN, given_up or unreachable))
-    return build_work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, "", (with_them, without_them))
+    return build_work(Kind.UNFINISHED_MOVE, Severity.NO_MARGIN, hosts, "", (with_them, without_them))
 
 
 def _list_delivery_repairs(situation: Situation) -> list[ManualStep]:

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Problem, Way
+from ....module_utils._base.severity import Severity
 from ..facts.client_facts import is_seen_to_serve
 from ..facts.cluster_overview import ClusterOverview
 from ..facts.rehearsal_leftovers import list_leftover_hosts
@@ -53,18 +53,18 @@ def find_unfinished_failover(situation: Situation) -> Work | None:
     findings = [
         f"The failover to {situation.production.short_names} is unfinished. Remaining steps: {'; '.join(descriptions)}."
     ]
-    harm = Harm.NO_MARGIN
+    severity = Severity.NO_MARGIN
     if LIFT_ISOLATION in kinds:
         # An isolated member cannot serve clients, so it must be connected before it is added to DNS.
-        harm = Harm.TOO_FEW_NODES
+        severity = Severity.TOO_FEW_NODES
     if ENABLE_BACKUPS in kinds:
-        harm = Harm.NO_BACKUPS
+        severity = Severity.NO_BACKUPS
     if ENABLE_BACKUPS in kinds and situation.production.led:
         findings.insert(0, "NO BACKUPS ARE MADE.")
     if kinds != {ENABLE_BACKUPS} and not has_clients:
-        harm = Harm.NO_SERVICE
+        severity = Severity.NO_SERVICE
     way = _build_finishing_way(kinds == {LIFT_ISOLATION}, has_clients, situation)
-    return build_work(Kind.UNFINISHED_FAILOVER, harm, situation.production_hosts, " ".join(findings), way)
+    return build_work(Kind.UNFINISHED_FAILOVER, severity, situation.production_hosts, " ".join(findings), way)
 
 
 def _list_remaining_steps(host: str, situation: Situation) -> list[Step]:
@@ -114,7 +114,7 @@ def find_unfinished_replacement(situation: Situation) -> Work | None:
             build_replacement_way(lost, situation),
         ]
     finding = f"The replacement of {broken} is unfinished."
-    return build_work(Kind.UNFINISHED_REPLACEMENT, Harm.TOO_FEW_NODES, (broken, new, *dead), finding, ways)
+    return build_work(Kind.UNFINISHED_REPLACEMENT, Severity.TOO_FEW_NODES, (broken, new, *dead), finding, ways)
 
 
 def find_emptied_member(situation: Situation) -> Work | None:
@@ -130,7 +130,7 @@ def find_emptied_member(situation: Situation) -> Work | None:
     command = build_replace_command(host, host, emptied[1:])
     rejoin = Way(command=command, text=f"remove {host} from the cluster and rejoin it")
     finding = f"Production still lists {format_hosts(emptied)}, but the data there is gone. A restart will not help."
-    return build_work(Kind.EMPTIED_MEMBER, Harm.TOO_FEW_NODES, emptied, finding, rejoin)
+    return build_work(Kind.EMPTIED_MEMBER, Severity.TOO_FEW_NODES, emptied, finding, rejoin)
 
 
 def find_unfinished_upgrade(situation: Situation) -> Work | None:
@@ -141,7 +141,7 @@ def find_unfinished_upgrade(situation: Situation) -> Work | None:
     finding = f"Production's members run different DSM versions ({', '.join(sorted(production.releases))})."
     finish = ManualStep(Action.WAIT, detail="finish production's upgrade before you upgrade any DR node or spare node")
     return build_work(
-        Kind.UNFINISHED_UPGRADE, Harm.NO_MARGIN, situation.production_hosts, finding, Way(first=(finish,))
+        Kind.UNFINISHED_UPGRADE, Severity.NO_MARGIN, situation.production_hosts, finding, Way(first=(finish,))
     )
 
 
@@ -164,7 +164,7 @@ def find_unfinished_preparation(situation: Situation) -> Work | None:
         text="finish the preparation",
     )
     finding = f"The preparation of {guest} is unfinished."
-    return build_work(Kind.UNFINISHED_PREPARATION, Harm.NO_DR_NODE, (guest,), finding, finish)
+    return build_work(Kind.UNFINISHED_PREPARATION, Severity.NO_DR_NODE, (guest,), finding, finish)
 
 
 def find_removed_member(situation: Situation) -> Work | None:
@@ -175,7 +175,9 @@ def find_removed_member(situation: Situation) -> Work | None:
     # If the new node of a replacement is already a member, only the wipe remains.
     command = build_replace_command(host, situation.choose_working_host(situation.production))
     finding = f"{host} was removed from production, but is still running with its database."
-    return build_work(Kind.REMOVED_MEMBER, Harm.NO_MARGIN, (host,), finding, Way(command=command, text=f"wipe {host}"))
+    return build_work(
+        Kind.REMOVED_MEMBER, Severity.NO_MARGIN, (host,), finding, Way(command=command, text=f"wipe {host}")
+    )
 
 
 # -- standby hosts -----------------------------------------------------------------------------------------------------
@@ -197,7 +199,7 @@ def list_rehearsal_work(situation: Situation) -> list[Work]:
                 "interrupted"
             )
             way = Way(first=(ManualStep(Action.WAIT, (host,), wait),))
-            found.append(build_work(Kind.RUNNING_REHEARSAL, Harm.CHORE, (host,), "", way))
+            found.append(build_work(Kind.RUNNING_REHEARSAL, Severity.CHORE, (host,), "", way))
         elif cluster and cluster.stage is Stage.REHEARSAL and not cluster.is_called_off:
             leftovers.append(host)
     for host in leftovers[:1]:
@@ -245,7 +247,7 @@ def _describe_leftover(host: str, site: Site) -> str:
 
 
 def _build_clean_up_work(kind: Kind, host: str, finding: str, situation: Situation) -> Work:
-    return build_work(kind, Harm.CHORE, (host,), finding, _build_clean_up_way(host, situation))
+    return build_work(kind, Severity.CHORE, (host,), finding, _build_clean_up_way(host, situation))
 
 
 def _build_clean_up_way(host: str, situation: Situation) -> Way:

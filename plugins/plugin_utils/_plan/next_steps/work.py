@@ -13,15 +13,15 @@ import dataclasses
 import enum
 import typing as t
 
-from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Condition, When
 from ....module_utils._base.problems import Data, Fix, Problem, Way, list_ways
+from ....module_utils._base.severity import Severity
 
 AnyProblem = t.TypeVar("AnyProblem", bound=Problem)
 
 
 class Kind(str, enum.Enum):
-    """The codes of work items. Problems with the same harm are listed in this order, before those with other codes."""
+    """The codes of work items. Problems of equal severity are listed in this order, before other codes."""
 
     @staticmethod
     def _generate_next_value_(name: str, *_unused: t.Any) -> str:
@@ -67,7 +67,7 @@ MEMBERSHIP_CHANGES = (Kind.UNFINISHED_REPLACEMENT, Kind.EMPTIED_MEMBER, Kind.UNF
 class Work(Problem):
     """A problem in the site's assessment that also restricts what the operator may do."""
 
-    harm: Harm
+    severity: Severity
     #: Sentences that state what the operator must not do
     cautions: tuple[str, ...] = ()
     #: Whether starting production's nodes is harmful or pointless until this item is resolved
@@ -85,7 +85,7 @@ class Work(Problem):
 
 def build_work(
     code: str,
-    harm: Harm,
+    severity: Severity,
     hosts: t.Iterable[str],
     message: str,
     ways: Fix = (),
@@ -94,7 +94,9 @@ def build_work(
 ) -> Work:
     """Return a work item. Its message may be empty if its ways say everything."""
     plain_code = code.value if isinstance(code, Kind) else code
-    return Work(plain_code, message, list_ways(ways), ",".join(hosts), None, "", harm, tuple(cautions), forbids_start)
+    return Work(
+        plain_code, message, list_ways(ways), ",".join(hosts), None, "", severity, tuple(cautions), forbids_start
+    )
 
 
 class Groups(t.NamedTuple):
@@ -122,7 +124,7 @@ def is_start_forbidden(problems: t.Iterable[Problem]) -> bool:
 
 
 def is_emergency(problem: Problem) -> bool:
-    return problem.harm in (Harm.TWO_CLUSTERS, Harm.NO_SERVICE)
+    return problem.severity in (Severity.TWO_CLUSTERS, Severity.NO_SERVICE)
 
 
 def has_command(problem: Problem) -> bool:
@@ -130,10 +132,12 @@ def has_command(problem: Problem) -> bool:
     return any(way.can_run for way in problem.ways) and not problem.ways[-1].blocked
 
 
-def sort_by_harm(problems: t.Iterable[AnyProblem]) -> list[AnyProblem]:
-    """Sort problems by harm and then by kind. All summaries use this order."""
+def sort_by_severity(problems: t.Iterable[AnyProblem]) -> list[AnyProblem]:
+    """Sort problems by severity and then by kind. All summaries use this order."""
     order = {kind.value: position for position, kind in enumerate(Kind)}
-    return sorted(problems, key=lambda problem: (problem.harm or Harm.CHORE, order.get(problem.code, len(order))))
+    return sorted(
+        problems, key=lambda problem: (problem.severity or Severity.CHORE, order.get(problem.code, len(order)))
+    )
 
 
 def select_next_work(problems: t.Sequence[AnyProblem]) -> list[AnyProblem]:

@@ -162,7 +162,7 @@ class _SiteBuilder:
             has_no_delivery=deliveries.get("error_code") == "SOURCE_EMPTY",
             target_data_loss=times.target_data_loss,
             allows_no_loss=times.allows_no_loss,
-            target_is_typed=times.target_is_typed,
+            target_is_extra_var=times.target_is_extra_var,
             noted_limits=_read_noted_limits(self._sources.reports.values()),
             now=_parse_timestamp(times.now),
             run_began=_parse_timestamp(times.run_began),

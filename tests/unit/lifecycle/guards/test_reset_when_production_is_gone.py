@@ -28,7 +28,7 @@ def folded(*events):
             head, time="2026-12-17T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data
         )
         chain.append(made)
-    return ledger_state.fold_events(chain).as_dict()
+    return ledger_state.replay_events(chain).as_dict()
 
 
 def member(name, address, *more):
@@ -49,9 +49,9 @@ def silent(*places):
     return {place: {"endpoints": endpoints} for place in places}
 
 
-def reset(because, events, witnesses=None, health=None, **more):
+def reset(because, events, peers=None, health=None, **more):
     observations = peer_results.read_peer_results(
-        {"witnesses": witnesses or {}, "health": health or {}, "ledger": {"folded": folded(*events)}}
+        {"peers": peers or {}, "health": health or {}, "ledger": {"folded": folded(*events)}}
     )
     given = {
         "subject": DR,

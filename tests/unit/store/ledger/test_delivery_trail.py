@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.screening.backup_owners import SourceOwnership
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.delivery_trail import DeliveryTrail
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold_events
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import replay_events
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import chain
 
 NAMES = ("/drop/dc1_{}", "/drop/dc2_{}", "/dated/{}/backup")
@@ -21,7 +21,7 @@ RECOVERIES = chain(*(("restored", "dr1", {"fingerprint": name, "backup": "b", "d
 
 
 def judge_source(shipments: list, mine: str, pattern: str) -> list[object]:
-    place = SourceOwnership(EventLog(fold_events(RECOVERIES).as_dict()), shipments, mine, ("landing", pattern), ())
+    place = SourceOwnership(EventLog(replay_events(RECOVERIES).as_dict()), shipments, mine, ("landing", pattern), ())
     owners = [place.find_owner(written, {}) for written in range(1000, 1100)]
     return [owners, place.rival, place.is_used, place.is_foreign, place.check_shared_directory("x")]
 

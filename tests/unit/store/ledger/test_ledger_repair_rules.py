@@ -216,7 +216,7 @@ def test_every_event_that_is_whole_is_kept_and_the_others_are_named(site: Site, 
     assert parse_event_log(text) == EventChain(tuple(found.events), (), 0)
     if not lost:
         assert text == b"".join(site.lines)
-    folded = ledger_state.fold_events(found.events)
+    folded = ledger_state.replay_events(found.events)
     assert folded.backups.keys() == site.manifests.keys() and found.gone == []
     assert folded.production_fingerprint == cluster(1)
     assert found.unverified == (sorted(site.manifests) if lost else [])
@@ -226,7 +226,7 @@ def without(site: Site, number: int = -1) -> ledger_state.EventLogState:
     """The state according to the event log after one event was lost and the log was repaired."""
     lines = site.lines
     lines[number] = b"\x00" * 99 + b"\n"
-    return ledger_state.fold_events(site.repaired(*lines).events)
+    return ledger_state.replay_events(site.repaired(*lines).events)
 
 
 def prepared(folded: ledger_state.EventLogState, node: str) -> bool:
@@ -239,7 +239,7 @@ def test_a_node_whose_last_join_is_lost_opens_no_backup_from_before(site: Site) 
     """The node joined again, so it cannot open its old golden backup, even if the event of that join is lost."""
     site.join("dr1")
     joined = len(site.events) - 1
-    assert not prepared(without(site, joined), "dr1") and prepared(ledger_state.fold_events(site.events[:-1]), "dr1")
+    assert not prepared(without(site, joined), "dr1") and prepared(ledger_state.replay_events(site.events[:-1]), "dr1")
     # The event of the next shipped backup has the time of the join.
     site.ship()
     folded = without(site, joined)
@@ -275,7 +275,7 @@ def test_a_recovery_is_known_from_the_store_where_all_its_events_are_lost(site: 
     site.recover("dr1")
     site.ship()
     found = site.repaired(*site.lines[:before], b"\x00" * 4000 + b"\n")
-    folded = ledger_state.fold_events(found.events)
+    folded = ledger_state.replay_events(found.events)
     assert [one["fingerprint"] for one in folded.generations] == [cluster(1), cluster(2)]
     assert folded.production_fingerprint == cluster(2) and [one["name"] for one in folded.members] == ["dr1"]
     assert not folded.generations[1]["accepted"] and folded.backups.keys() == site.manifests.keys()
@@ -306,7 +306,7 @@ def test_whatever_is_lost_nothing_looks_better_than_it_is(steps: list[Any], data
         lines[place] = [gone, changed(lines[place]), lines[place][:50] + b"\n"][how]
     found = site.repaired(*lines)
     assert not parse_event_log(b"".join(event.line() for event in found.events)).problems
-    is_, seems = ledger_state.fold_events(site.events), ledger_state.fold_events(found.events)
+    is_, seems = ledger_state.replay_events(site.events), ledger_state.replay_events(found.events)
     assert seems.backups.keys() == is_.backups.keys()
     assert not [one for one in seems.backups.values() if one["verdict"] == "ok"]
     for node in ("dr1", "dr2"):

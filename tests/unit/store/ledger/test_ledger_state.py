@@ -199,9 +199,9 @@ def test_a_value_that_nobody_writes_is_a_broken_line_and_no_crash(written: str, 
 @pytest.mark.parametrize(("later", "version"), [("5.6", "5.6"), ("", "5.4"), (None, "5.4")])
 def test_a_version_is_known_until_another_one_is_seen(later: str | None, version: str) -> None:
     kind, subject, data = observed()
-    folded = ledger_state.fold_events(chain((kind, subject, data), (kind, subject, {**data, "version": later})))
+    folded = ledger_state.replay_events(chain((kind, subject, data), (kind, subject, {**data, "version": later})))
     assert folded.version == version
-    assert ledger_state.fold_events(chain((kind, subject, {**data, "version": later}))).version == (later or "")
+    assert ledger_state.replay_events(chain((kind, subject, {**data, "version": later}))).version == (later or "")
 
 
 @pytest.mark.parametrize(
@@ -215,13 +215,13 @@ def test_a_version_is_known_until_another_one_is_seen(later: str | None, version
 def test_a_member_that_was_upgraded_may_have_another_copy_of_the_key(seen_in: Any, version: str) -> None:
     kind, subject, data = seen_in
     later = (kind, subject, {**data, "fingerprint": PRODUCTION, "version": "5.6"})
-    folded = ledger_state.fold_events(chain(observed(), ("joined", "dr1", {"version": "5.4"}), later))
+    folded = ledger_state.replay_events(chain(observed(), ("joined", "dr1", {"version": "5.4"}), later))
     assert folded.joins["dr1"]["version"] == version
 
 
 def test_what_is_brought_home_again_is_not_pruned_any_more() -> None:
     kind, name, data = shipped(1)
-    folded = ledger_state.fold_events(
+    folded = ledger_state.replay_events(
         chain((kind, name, data), ("pruned", name, {}), (kind, name, data), ("verified", name, {"verdict": "ok"}))
     )
     assert folded.past.list_pruned() == {} and list(folded.backups) == [name]
@@ -230,7 +230,7 @@ def test_what_is_brought_home_again_is_not_pruned_any_more() -> None:
 
 def test_what_is_told_of_a_golden_pair_and_of_a_generation() -> None:
     events = chain(observed(), shipped(1), ("verified", shipped(1)[1], {"verdict": "ok"}))
-    folded = ledger_state.fold_events(events)
+    folded = ledger_state.replay_events(events)
     (golden,) = folded.golden
     assert golden == {
         "id": shipped(1)[1],
@@ -245,7 +245,7 @@ def test_what_is_told_of_a_golden_pair_and_of_a_generation() -> None:
     first = {"fingerprint": PRODUCTION, "sequence": 1, "backup": None, "fenced": False, "accepted": True}
     first["generation"] = 1
     assert folded.generations == [first]
-    assert ledger_state.fold_events(chain(shipped(1, snapshot_started=None, oldest_mtime=0))).golden == []
+    assert ledger_state.replay_events(chain(shipped(1, snapshot_started=None, oldest_mtime=0))).golden == []
 
 
 def test_what_a_run_without_a_name_found_is_news_every_time() -> None:
@@ -269,16 +269,16 @@ def test_fold_of_the_whole_plan() -> None:
         ("proved", "dr1", {"backup": "00000001-20261122T000000Z"}),
         ("expanded", "spare1", {"addresses": ["192.0.2.9"]}),
     )
-    folded = ledger_state.fold_events(events)
-    assert [item["name"] for item in ledger_state.fold_events(events[:1]).members] == ["dc1-n1", "dc2-n1", "dc3-n1"]
-    assert [item["name"] for item in ledger_state.fold_events(events[:2]).members] == [
+    folded = ledger_state.replay_events(events)
+    assert [item["name"] for item in ledger_state.replay_events(events[:1]).members] == ["dc1-n1", "dc2-n1", "dc3-n1"]
+    assert [item["name"] for item in ledger_state.replay_events(events[:2]).members] == [
         "dc1-n1",
         "dc2-n1",
         "dc3-n1",
         "dr1",
     ]
-    assert [item["name"] for item in ledger_state.fold_events(events[:5]).members] == ["dc1-n1", "dc2-n1", "dc3-n1"]
-    assert ledger_state.fold_events(events[:7]).production_fingerprint == PRODUCTION
+    assert [item["name"] for item in ledger_state.replay_events(events[:5]).members] == ["dc1-n1", "dc2-n1", "dc3-n1"]
+    assert ledger_state.replay_events(events[:7]).production_fingerprint == PRODUCTION
     assert folded.production_fingerprint == RECOVERED
     assert [item["name"] for item in folded.members] == ["dr1", "spare1"]
     assert [item["fingerprint"] for item in folded.generations] == [PRODUCTION, RECOVERED]
@@ -292,19 +292,19 @@ def test_fold_of_the_whole_plan() -> None:
 def test_each_production_has_a_higher_number() -> None:
     """Events of earlier releases have no numbers, which then follow from their order."""
     restored = ("restored", "dr1", {"fingerprint": RECOVERED, "backup": "b1", "drill": False})
-    numbers = [one["generation"] for one in ledger_state.fold_events(chain(observed(), restored)).generations]
+    numbers = [one["generation"] for one in ledger_state.replay_events(chain(observed(), restored)).generations]
     assert numbers == [1, 0]
     for told, number in (({}, 2), ({"generation": 5}, 5)):
         accepted = ("accepted", "recovery", {"fingerprint": RECOVERED, **told})
         again = ("accepted", "production", {"fingerprint": PRODUCTION, "declared": True})
-        folded = ledger_state.fold_events(chain(observed(), restored, accepted, accepted, again))
+        folded = ledger_state.replay_events(chain(observed(), restored, accepted, accepted, again))
         assert [one["generation"] for one in folded.generations] == [number + 1, number]
 
 
 def test_it_is_told_on_which_seat_a_backup_did_not_open() -> None:
     seat = {"platform_id": "S", "version": "5.4"}
     refused = ("trial_reset", "dr1", {"fingerprint": RECOVERED, "did_not_open": "b1", **seat})
-    folded = ledger_state.fold_events(chain(observed(), refused))
+    folded = ledger_state.replay_events(chain(observed(), refused))
     (unopened,) = folded.unopened
     assert {**unopened, "node": "dr1", "backup": "b1", **seat} == unopened and folded.trials["dr1"]["open"] is False
 
@@ -312,7 +312,7 @@ def test_it_is_told_on_which_seat_a_backup_did_not_open() -> None:
 def test_the_fold_follows_the_sequence_and_not_the_clock() -> None:
     first, second = chain(("joined", "dr1", {"version": "1"}), ("joined", "dr1", {"version": "2"}))
     assert (
-        ledger_state.fold_events([first, second._replace(time="2020-01-01T00:00:00Z")]).joins["dr1"]["version"] == "2"
+        ledger_state.replay_events([first, second._replace(time="2020-01-01T00:00:00Z")]).joins["dr1"]["version"] == "2"
     )
 
 
@@ -327,7 +327,7 @@ def saw(*names: str, fingerprint: str = PRODUCTION) -> Record:
 
 
 def names(*events: Record) -> list[str]:
-    return [item["name"] for item in ledger_state.fold_events(chain(*events)).members]
+    return [item["name"] for item in ledger_state.replay_events(chain(*events)).members]
 
 
 JOINED, REMOVED = ("joined", "dr1", {"version": "5.4"}), ("removed", "dr1", {})
@@ -344,45 +344,48 @@ def test_a_look_of_another_site_brings_nobody_back_who_was_removed() -> None:
 
 
 def test_a_join_of_another_site_undoes_a_removal_of_that_site_alone() -> None:
-    told = ledger_state.fold_events(chain(saw("n1"), REMOVED, elsewhere(JOINED)))
+    told = ledger_state.replay_events(chain(saw("n1"), REMOVED, elsewhere(JOINED)))
     assert told.removed.keys() == told.joins.keys() == {"dr1"} and names(saw("n1"), REMOVED, elsewhere(JOINED)) == [
         "n1"
     ]
     both = [elsewhere(REMOVED), elsewhere(JOINED)]
-    assert ledger_state.fold_events(chain(*both)).removed == {} and names(*both) == ["dr1"]
+    assert ledger_state.replay_events(chain(*both)).removed == {} and names(*both) == ["dr1"]
     assert names(REMOVED, *both) == names(REMOVED, elsewhere(("expanded", "dr1", {}))) == []
-    assert ledger_state.fold_events(chain(JOINED, REMOVED, JOINED)).joins["dr1"]["sequence"] == 3
+    assert ledger_state.replay_events(chain(JOINED, REMOVED, JOINED)).joins["dr1"]["sequence"] == 3
     assert names(REMOVED, JOINED, *both) == names(REMOVED, *both, JOINED) == ["dr1"]
 
 
 @pytest.mark.parametrize("where", [lambda event: event, elsewhere])
 def test_a_superseded_generation_is_not_production_again_because_somebody_looked(where: Any) -> None:
     old = where(saw("n1", "n2"))
-    folded = ledger_state.fold_events(chain(saw("n1"), RECOVERY, old))
+    folded = ledger_state.replay_events(chain(saw("n1"), RECOVERY, old))
     assert (folded.production_fingerprint, folded.members) == (
         RECOVERED, [{"name": "dr1", "addresses": [], "host_id": ""}],
     )  # fmt: skip
     assert names(saw("n1"), RECOVERY, where(saw("dr1", "dr2", fingerprint=RECOVERED))) == ["dr1", "dr2"]
     # After a restore of the old generation, that one is production again.
     back = ("restored", "n1", {**RECOVERY[2], "fingerprint": PRODUCTION})
-    assert ledger_state.fold_events(chain(saw("n1"), RECOVERY, back, old)).production_fingerprint == PRODUCTION
+    assert ledger_state.replay_events(chain(saw("n1"), RECOVERY, back, old)).production_fingerprint == PRODUCTION
 
 
 def test_what_another_site_tells_leads_away_from_a_recovery_only_to_another_one() -> None:
     first = elsewhere(saw("n1"))
-    assert ledger_state.fold_events(chain(RECOVERY, first)).production_fingerprint == RECOVERED
+    assert ledger_state.replay_events(chain(RECOVERY, first)).production_fingerprint == RECOVERED
     assert (
-        ledger_state.fold_events(chain(RECOVERY, saw("n1", fingerprint="cc" * 32))).production_fingerprint == "cc" * 32
+        ledger_state.replay_events(chain(RECOVERY, saw("n1", fingerprint="cc" * 32))).production_fingerprint
+        == "cc" * 32
     )
     next_one = ("restored", "dr2", {**RECOVERY[2], "fingerprint": "cc" * 32})
-    assert ledger_state.fold_events(chain(first, elsewhere(RECOVERY), next_one)).production_fingerprint == "cc" * 32
-    assert ledger_state.fold_events(chain(RECOVERY, elsewhere(next_one))).production_fingerprint == "cc" * 32
-    assert ledger_state.fold_events(chain(RECOVERY, next_one, elsewhere(RECOVERY))).production_fingerprint == "cc" * 32
+    assert ledger_state.replay_events(chain(first, elsewhere(RECOVERY), next_one)).production_fingerprint == "cc" * 32
+    assert ledger_state.replay_events(chain(RECOVERY, elsewhere(next_one))).production_fingerprint == "cc" * 32
+    assert (
+        ledger_state.replay_events(chain(RECOVERY, next_one, elsewhere(RECOVERY))).production_fingerprint == "cc" * 32
+    )
 
 
 def test_who_was_removed_and_serves_again_without_a_join_is_not_out() -> None:
     def out(*events: Record) -> bool:
-        return bool(ledger_state.fold_events(chain(*events)).removed["dr1"]["out"])
+        return bool(ledger_state.replay_events(chain(*events)).removed["dr1"]["out"])
 
     assert (
         out(REMOVED)
@@ -446,7 +449,7 @@ def test_what_has_not_its_form_is_not_recorded_and_never_counts(kind: str, data:
     before = as_read(observed(), ("shipped", "x", right), ("verified", "x", {"verdict": "ok"}))
     (event,) = as_read((kind, "x", data if kind != "shipped" else {**right, **data}))
     events = [*before, event._replace(sequence=4)]
-    folded = ledger_state.fold_events(events)
+    folded = ledger_state.replay_events(events)
     assert folded.production_fingerprint == PRODUCTION and not folded.proved
     assert {"dc1-n1", "dc2-n1", "dc3-n1"} <= {item["name"] for item in folded.members}
     assert not any(item["fenced"] for item in folded.generations)
@@ -463,14 +466,14 @@ def test_what_is_not_known_is_no_mistake() -> None:
         ("pruned", {"verdict": "unverified"}),
     ):
         assert check_event(kind, "x", data) == []
-        ledger_state.fold_events(chain((kind, "x", data)))
+        ledger_state.replay_events(chain((kind, "x", data)))
     assert ledger_state.list_skipped_deliveries(chain(("no_room", "x", {"newer": None})), {"a"}) == {}
 
 
 def test_a_malformed_verdict_is_never_good_news() -> None:
     def verdict(*found: dict[str, Any]) -> str:
         events = as_read(shipped(1), *(("verified", shipped(1)[1], data) for data in found))
-        return str(ledger_state.fold_events(events).backups[shipped(1)[1]]["verdict"])
+        return str(ledger_state.replay_events(events).backups[shipped(1)[1]]["verdict"])
 
     ok = {"verdict": "ok"}
     assert verdict({**ok, "codes": 5}) == verdict({**ok, "digest": 5}) == "unverified"
@@ -488,14 +491,14 @@ def test_a_doubtful_record_of_who_can_open_a_backup_leaves_a_doubt() -> None:
     """A node with malformed data in ``sealed_for`` is presumed to open the backup: not golden, but not impossible."""
     name = shipped(1)[1]
     for doubt, kind in (("joined_at", "presumed"), ("platform_id", "presumed"), ("member", "presumed")):
-        folded = ledger_state.fold_events(as_read(shipped(1, **sealed(**{doubt: 5}))))
+        folded = ledger_state.replay_events(as_read(shipped(1, **sealed(**{doubt: 5}))))
         copy = read_recorded_sealing_facts(name, folded.backups[name])
         assert folded.golden == [] and classify_pair(copy, "dr1").kind == kind
-    folded = ledger_state.fold_events(as_read(shipped(1, sealed_for=["dr2", SEALED, {"node": None}])))
+    folded = ledger_state.replay_events(as_read(shipped(1, sealed_for=["dr2", SEALED, {"node": None}])))
     assert [pair["node"] for pair in folded.golden] == ["dr1"]
-    assert ledger_state.fold_events(as_read(shipped(1, snapshot_started="soon"))).golden == []
+    assert ledger_state.replay_events(as_read(shipped(1, snapshot_started="soon"))).golden == []
     assert (
-        ledger_state.fold_events(as_read(shipped(1, snapshot_started=""), shipped(2, **sealed(joined_at="")))).golden
+        ledger_state.replay_events(as_read(shipped(1, snapshot_started=""), shipped(2, **sealed(joined_at="")))).golden
         == []
     )
 
@@ -519,18 +522,18 @@ plausible = st.sampled_from(
 )
 def test_no_event_that_was_ever_recorded_makes_the_ledger_useless(history: list[tuple[str, str, Any]]) -> None:
     events = as_read(*history)
-    json.dumps(ledger_state.fold_events(events).as_dict())
+    json.dumps(ledger_state.replay_events(events).as_dict())
     ledger_state.list_skipped_deliveries(events, {"a"})
     assert min(ledger_state.read_needed_space(events)) >= 0
     taken = replica_rules.select_events_to_replicate([], events)
     assert not [event for event in taken if check_event(*event)]
-    assert ledger_state.fold_events(chain(*taken)).members == ledger_state.fold_events(as_read(*taken)).members
+    assert ledger_state.replay_events(chain(*taken)).members == ledger_state.replay_events(as_read(*taken)).members
 
 
 def test_the_earlier_of_two_recoveries_can_become_production():
     observed = ("observed_members", "c", {"fingerprint": PRODUCTION, "members": MEMBERS})
     later = ("restored", "dr2", {"backup": "b", "fingerprint": "cc" * 32, "drill": False})
-    state = ledger_state.fold_events(
+    state = ledger_state.replay_events(
         chain(observed, RECOVERY, later, ("accepted", "c", {"fingerprint": RECOVERED, "by": "Ada"}))
     )
     assert state.accepted_fingerprint == state.production_fingerprint == RECOVERED
@@ -541,10 +544,10 @@ def test_the_earlier_of_two_recoveries_can_become_production():
 def test_a_node_that_was_recorded_with_capitals_is_the_node_that_kubernetes_lists() -> None:
     observed = ("observed_members", "production", {"fingerprint": PRODUCTION, "members": MEMBERS})
     joined = ("joined", "DR1", {"platform_id": "S"})
-    as_guest = ledger_state.fold_events(as_read(observed, joined))
+    as_guest = ledger_state.replay_events(as_read(observed, joined))
     assert as_guest.guests == list(as_guest.joins) == ["dr1"]
 
-    after_removal = ledger_state.fold_events(as_read(observed, joined, ("removed", "dr1", {})))
+    after_removal = ledger_state.replay_events(as_read(observed, joined, ("removed", "dr1", {})))
     assert after_removal.guests == []
     assert after_removal.members == MEMBERS
 

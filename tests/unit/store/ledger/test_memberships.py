@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import ORIGIN, Event
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold_events
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import replay_events
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_choice import list_backups_to_keep
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.node_identities import NodeIdentities
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_site import (
@@ -46,7 +46,7 @@ def replicated(day: int, original: Recorded) -> Recorded:
 
 def fold(*recorded: Recorded) -> Any:
     events = [Event(number, at(day), "", kind, "n1", data, "", "") for number, (day, kind, data) in enumerate(recorded)]
-    return fold_events(events).as_dict()
+    return replay_events(events).as_dict()
 
 
 #: The events, and the machine on days 1, 5 and 9

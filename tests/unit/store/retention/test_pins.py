@@ -229,12 +229,12 @@ SLICED = {"verdict": "ok", "partial": True, "digest": "d", "turns": 3, "slices":
 def test_slices_add_up_to_a_whole(said: list[dict[str, Any]], whole: bool) -> None:
     told = chain(("shipped", "a", {}), *(("verified", "a", {**SLICED, **one}) for one in said))
     before = "failed" if any("verdict" in one for one in said) else "unverified"
-    assert ledger_state.fold_events(told).backups["a"]["verdict"] == ("ok" if whole else before)
+    assert ledger_state.replay_events(told).backups["a"]["verdict"] == ("ok" if whole else before)
 
 
 def test_slices_of_what_was_there_before_do_not_count_for_what_was_brought_again() -> None:
     first, second = ("verified", "a", {**SLICED, "slice": 1}), ("verified", "a", {**SLICED, "slice": 3})
     told = chain(("shipped", "a", {}), first, ("shipped", "a", {}), second)
-    assert ledger_state.fold_events(told).backups["a"]["verdict"] == "unverified"
+    assert ledger_state.replay_events(told).backups["a"]["verdict"] == "unverified"
     other = chain(("shipped", "a", {}), first, ("verified", "b", {**SLICED, "slice": 3}))
-    assert ledger_state.fold_events(other).backups["a"]["verdict"] == "unverified"
+    assert ledger_state.replay_events(other).backups["a"]["verdict"] == "unverified"

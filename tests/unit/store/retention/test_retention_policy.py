@@ -236,7 +236,7 @@ def steady(count: int = 40, step: float = DAY) -> list[RetentionItem]:
 MONTH = RetentionPolicy(keep=3, max_age=30 * DAY)
 
 
-def test_a_slow_clock_without_a_second_witness_ages_nothing() -> None:
+def test_a_slow_clock_without_a_second_peer_ages_nothing() -> None:
     """The date of one publication is too early, but no copy counts as older than it is."""
     items = steady(34)
     items[3] = items[3]._replace(times=(T0 + 1.5 * DAY,) * 2)

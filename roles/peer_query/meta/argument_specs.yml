@@ -13,28 +13,28 @@ argument_specs:
     examples: |  # `make pages` copies this from the README.
       - name: Gather the cluster state from the members
         ansible.builtin.include_role:
-          name: kmsops.fortanix_dsm.witnesses
+          name: kmsops.fortanix_dsm.peer_query
         vars:
-          witnesses_members: [fra-dsm1, ams-dsm1, par-dsm1]
+          peer_query_members: [fra-dsm1, ams-dsm1, par-dsm1]
     options:
-      witnesses_members:
+      peer_query_members:
         description:
           - Inventory names of the cluster members. The list may include members that are down, which are reported as
             down.
         type: list
         elements: str
         default: []
-      witnesses_one_is_enough:
+      peer_query_one_is_enough:
         description:
           - Whether to stop querying members once one of them reports a healthy cluster. Recent results from the other
             members are still used.
         type: bool
         default: false
-      witnesses_timeout:
+      peer_query_timeout:
         description: How long to wait for each member's state, in seconds or with a unit.
         type: raw
         default: 60
-      witnesses_connect_timeout:
+      peer_query_connect_timeout:
         description:
           - SSH connection timeout for an unreachable member, in seconds or with a unit. Unreachable members are tried one at a time.
         type: raw

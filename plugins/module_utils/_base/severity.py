@@ -9,7 +9,7 @@ from __future__ import annotations
 import enum
 
 
-class Harm(enum.IntEnum):
+class Severity(enum.IntEnum):
     """The consequence of leaving work undone, worst first."""
 
     TWO_CLUSTERS = enum.auto()
