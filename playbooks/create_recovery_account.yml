@@ -35,7 +35,6 @@
       failed_when: false
       ignore_unreachable: true
       vars:
-        __dsm_node_options: true
         __dsm_skip_if_silent: true
       register: __dsm_account_owner
 

@@ -36,7 +36,7 @@
         rolespec_validate: false
       vars:
         __dsm_moves_to_all_home_nodes: "{{ __dsm_destination.hosts | sort == __dsm_home | difference(__dsm_dead) | sort }}"
-        __dsm_move_timeout: "{{ open_service_timeout }}"
+        carry_out_timeout: "{{ open_service_timeout }}"
         carry_out_hosts: "{{ __dsm_destination.hosts }}"
         carry_out_goal:
           goal: move

@@ -19,6 +19,7 @@ from ansible.plugins.action.command import ActionModule as CommandAction
 
 from ..module_utils._base.filesystem import text_encoding
 from ..plugin_utils._action import call_registry, ssh_arguments
+from ..plugin_utils._action.stopwatch import Stopwatch
 
 
 class ActionModule(CommandAction):
@@ -34,6 +35,7 @@ class ActionModule(CommandAction):
         except AnsibleError:
             call_registry.withdraw_permission(known["inventory_hostname"])
             raise
+        Stopwatch().note_site_command(result)
         if result.get("failed") or result.get("rc"):
             call_registry.withdraw_permission(known["inventory_hostname"])
         return result

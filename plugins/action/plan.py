@@ -10,22 +10,9 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils._base.errors import DsmError, refuse_unless_accepted
-from ..plugin_utils._action import call_registry, permissions, plan_call
+from ..module_utils._base.errors import DsmError
+from ..plugin_utils._action import call_registry, plan_call
 from ..plugin_utils._plan.goal_traits import GOAL_TRAITS
-
-#: A task variable: ``check_setup`` only collects the plan's refusals for this playbook.
-_IS_NOT_FOLLOWED = "__dsm_checked_playbook"
-
-
-def permit_next_step(host: str, params: t.Mapping[str, t.Any], next_step: t.Mapping[str, t.Any]) -> None:
-    """Permit the role call on a host to carry out a plan's next step. Refuse if the call itself has been refused."""
-    begins_clean_up = params["ended"] and not params["after"]
-    call = call_registry.read_call(host).after_plan(next_step.get("name", ""), begins_clean_up)
-    if call.is_withdrawn:
-        refuse_unless_accepted([permissions.explain_denial(call, "no step was planned")], (), "The role has stopped.")
-    call_registry.write_call(host, call)
-    call_registry.write_remaining_work(host, "" if call.is_preview else next_step.get("told", ""))
 
 
 class ActionModule(ActionBase):
@@ -42,10 +29,8 @@ class ActionModule(ActionBase):
             extra_vars = self._task.get_variable_manager().extra_vars
             planned = plan_call.make_plan(params, known, self._templar.template, self._task.check_mode, extra_vars)
             if is_followed:
-                permit_next_step(known["inventory_hostname"], params, planned["next"])
+                plan_call.permit_next_step(known["inventory_hostname"], params, planned["next"])
             result.update(planned)
-            if known.get(_IS_NOT_FOLLOWED):
-                result["summary"] = {}
             plan_call.announce_next_step(planned)
         except DsmError as error:
             result.update(error.as_result(), failed=True, changed=False)
@@ -56,6 +41,6 @@ class ActionModule(ActionBase):
     def _is_followed_by_role(self, task_vars: t.Mapping[str, t.Any]) -> bool:
         """Return whether a role carries out this plan, instead of only reporting it."""
         traits = GOAL_TRAITS.get(self._task.args.get("goal"))
-        if traits is None or not traits.is_carried_out or task_vars.get(_IS_NOT_FOLLOWED):
+        if traits is None or not traits.is_carried_out:
             return False
         return call_registry.is_role_task(self._task, task_vars)

@@ -54,7 +54,7 @@ class ReadinessCall(ModuleCall):
                 self._task.variables,
                 settings,
                 window=planner_observations.choose_observation_window(params, self._task.variables),
-                places=self._task.read_variable("__dsm_backup_places") or {},
+                places={},
                 extra_vars=self._task.definition.get_variable_manager().extra_vars,
             )
         except DsmError:

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from model import answers, shipping
 from model.answers import SERVICE, Tried
+from model.step_settings import SETTINGS
 from model.world import (
     ADAPTS,
     BALANCER,
@@ -43,9 +44,21 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.executio
     choose_copies_member,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import ObservedRun
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.task_arguments import (
-    build_task_arguments,
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.tasks.context import (
+    RunContext,
+    StepContext,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.tasks.events import (
+    StepEvent,
+    complete_event,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.tasks.probe_tasks import (
+    build_isolation_probe,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.tasks.recovery_tasks import (
+    build_copy_backup,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.tasks.registry import STEP_TASKS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_cluster import RunIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Plan, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
@@ -85,13 +98,6 @@ def need(condition: object, why: str) -> None:
         raise Impossible(why)
 
 
-class _Values(dict[str, Any]):
-    """What the plan gives to the tasks of a step. Ansible fails if one of them is undefined."""
-
-    def __missing__(self, name: str) -> Any:
-        raise Impossible(f"its tasks lack the value {name}")
-
-
 class Tasks:
     """The tasks of one run. What a step did before it failed stays in ``world``."""
 
@@ -107,8 +113,8 @@ class Tasks:
         elif what == "canary":
             self._canary(run.production()["address"], checked=True)
         elif what == "isolation":
-            wipe = build_task_arguments(run, planned.steps[0])
-            self.tried = self.tried._replace(isolations=(wipe["host"], *wipe["others"]) if wipe["probed"] else ())
+            probe = build_isolation_probe(RunContext(run, SETTINGS), planned)
+            self.tried = self.tried._replace(isolations=tuple(probe.hosts))
         elif what == "service":
             self._written = self._canary(choose_canary_address(run, planned), wrote=True)
             if self._written:
@@ -118,9 +124,12 @@ class Tasks:
 
     def carry_out(self, goal: Goal, step: Step, run: ObservedRun) -> None:
         """Carry out a step. Raises :class:`Impossible` or :class:`Stopped`."""
-        self._goal, self._step, self._run, self._arguments = goal, step, run, _Values(build_task_arguments(run, step))
+        context = StepContext(run, SETTINGS, step)
+        self._goal, self._step, self._run, self._target = goal, step, run, context.target
         has_config = {f"config.yaml on {host.name}" for host in self.world.hosts.values() if host.recovery_config}
         need(not list_missing_settings(step, self.world.unset - has_config), "a command or a file is missing")
+        # The backup_prune role has no task file among the steps.
+        self._values: Any = None if step.kind.name == "prune" else STEP_TASKS[step.kind.name](context)
         if step.kind.name in CHANGING:
             results = self.tried.canaries.items()
             kept = Table({address: one for address, one in results if not (one["wrote"] and one.get("failed"))})
@@ -134,8 +143,8 @@ class Tasks:
     def _do_derive_config(self) -> None:
         source = self.world.hosts[self.world.inventory[self._step.source]]
         need(source.up and f"config.yaml on {source.name}" not in self.world.unset, "the source gives no config.yaml")
-        is_replaced = self._arguments["old_address"] == VIRTUAL_ADDRESS
-        address = self._arguments["new_address"] if is_replaced else VIRTUAL_ADDRESS
+        is_replaced = self._values.old_address == VIRTUAL_ADDRESS
+        address = self._values.new_address if is_replaced else VIRTUAL_ADDRESS
         self._change_host(recovery_config=(self.world.config_edition if source.cluster else 1, address))
 
     def _do_isolate(self) -> None:
@@ -144,17 +153,20 @@ class Tasks:
             (step for step in build_plan(self._goal, self._run.site).steps if step.kind.name == "restore"), None
         )
         if restore:
-            self._copy(build_task_arguments(self._run, restore))
+            self._copy(restore)
         self._change_host(isolated=True, noted_isolated=True)
 
-    def _copy(self, restoring: Data) -> Backup:
+    def _copy(self, restore: Step) -> Backup:
         """Copy a backup from the store to the host, unless the plan takes the copy that is there."""
         store, staged = self.world.stores[self._store], self._host().staged_backup
-        there = [staged] if restoring["is_staged"] else store.backups if store.up else ()
-        backup = next((one for one in there if one and one.name == restoring["backup_id"]), None)
+        context = StepContext(self._run, SETTINGS, restore)
+        is_staged = self._run.site.find_numbered_backup(restore.backup).staged_on
+        there = [staged] if is_staged else store.backups if store.up else ()
+        backup = next((one for one in there if one and one.name == context.target.backup_id), None)
         if not backup:
             raise Impossible("neither the store nor the host gives the backup")
-        note = Table(cluster=restoring["staged"]["cluster"], taken=tuple(restoring["staged"]["taken"]))
+        planned = build_copy_backup(context, precedes_isolation=False).note
+        note = Table(cluster=planned["cluster"], taken=tuple(planned["taken"]))
         self._change_host(staged=note | {"copy": Table(id=backup.name)}, staged_backup=backup)
         return backup
 
@@ -181,21 +193,21 @@ class Tasks:
             run_id="run",
             process=self.tried.this_run.process,
             host=host.name,
-            purpose="drill" if purpose == REHEARSAL else "recovery",
+            purpose=self._values.purpose,
             fingerprint=new,
             production_fingerprint=store.log.state.accepted_fingerprint if store.up else None,
         )
         self._change_host(cluster=new, marker=marker, starting=SLOW in self.world.traits)
-        self._record({"kind": "trial_created", "data": {"fingerprint": new, "drill": purpose == REHEARSAL}})
+        self._record(self._values.event, {"fingerprint": new})
 
     def _do_restore(self) -> None:
         """If the master key does not open, at most the journal tells, and the cluster is of no use any more."""
-        backup, host = self._copy(self._arguments), self._host()
+        backup, host = self._copy(self._step), self._host()
         need(host.cluster, "the host has no cluster")
         goes_on = host.journal is not None and host.journal["fingerprint"] == host.cluster
         if conflicts := check_restore_journal(host.journal if goes_on else None, [backup.name], ()):
             raise Stopped(conflicts[0].code)
-        self._change_host(note=Table(self._arguments["note"]))
+        self._change_host(note=Table(self._values.notes["restore-note.json"]))
         self._check_isolation()
         journal = Table(candidate=backup.name, state="steps_done", fingerprint=host.cluster, key_opens=None)
         if goes_on:
@@ -208,7 +220,7 @@ class Tasks:
             word = Remedy(host.name, f"KEY_DID_NOT_OPEN:{host.cluster}") if self._here().spoiled else None
             raise Stopped("NOT_SERVING", word)
         self._change_host(journal=journal | {"state": "restored"})
-        self._record({"kind": "restored", "data": self._arguments["restored"]})
+        self._record(self._values.event)
 
     def _run_restore_commands(self, backup: Backup, journal: Table[Any]) -> None:
         host = self._host()
@@ -231,11 +243,11 @@ class Tasks:
         self.world = self.world.started()
         if self.world.running(self._host().cluster) != self._here().members:
             raise Stopped("a replica does not respond")
-        if self._canary(self._arguments["address"]):
+        if self._canary(self._target.address):
             self._change_cluster(proved=True)
-            self._change_host(note=Table(self._arguments["note"]))
-            self._record({"kind": "proved", "data": self._arguments["proved"]})
-            if self._arguments["too_old"]:
+            self._change_host(note=Table(self._values.notes["restore-note.json"]))
+            self._record(self._values.event, {"sequence": 1})
+            if self._values.too_old:
                 raise Stopped("NEWER_BACKUP")
         elif self._goal.kind == "rehearse":
             raise Stopped("the canary cannot be read")
@@ -252,13 +264,13 @@ class Tasks:
 
     def _do_reset(self) -> None:
         need(self._host().cluster == self._step.cluster, "the host has another cluster by now")
-        self._record(self._arguments["before"])
-        if self._arguments["node"] != self._host().name:
+        self._record(self._values.cancellation)
+        if self._values.node != self._host().name:
             raise Stopped("the host has another name than was confirmed")
         kept = self._host().kept | (self._here().data if self._needs_a_copy() else frozenset())
         self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False, kept=kept)
         self._change_host(staged=None, staged_backup=None, join_failed=False, joined_at="")
-        self._record(self._arguments["after"])
+        self._record(self._values.event)
 
     def _needs_a_copy(self) -> bool:
         """The module decides that by the notes on its host, and by what the other members have reported."""
@@ -286,18 +298,17 @@ class Tasks:
     def _do_accept(self) -> None:
         cluster = self._host().cluster
         need(cluster, "the host has no cluster")
-        for event in ("fenced", "accepted"):
-            self._record(self._arguments[event])
+        self._record(self._values.fence)
+        self._record(self._values.event)
         given_up = frozenset(range(1, self.world.written + 1)) - self._here().data
         self.world = self.world._replace(given_up=given_up)
         self._change_cluster(generation=self._step.generation)
-        own = [{"fingerprint": cluster, "generation": self._step.generation}]
-        self._label(cluster, self._folded()["generations"] if self._run.event_log() else own)
+        self._label(cluster, self._folded()["generations"] if self._run.event_log() else self._values.generations)
 
     def _do_redirect(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
-        self._record(self._arguments["fenced"])
-        self._change_host(opened=REDIRECTING if self._arguments["gets_clients"] else OPENED)
+        self._record(self._values.fence)
+        self._change_host(opened=REDIRECTING if self._values.first_notes["opened.json"]["redirecting"] else OPENED)
         if REDIRECT_FAILS in self.world.failing:
             raise Stopped("REDIRECT_FAILED")
         self.world = self.world._replace(service=self._step.nodes)
@@ -311,7 +322,7 @@ class Tasks:
         self._change_host(opened=OPENED)
 
     def _do_check_service(self) -> None:
-        self._written = self._canary(self._arguments["address"], wrote=True)
+        self._written = self._canary(self._target.address, wrote=True)
         if not self._written:
             raise Stopped("the canary cannot be written")
         self._read_service()
@@ -322,7 +333,7 @@ class Tasks:
 
     # -- members ------------------------------------------------------------------------------------------------------
     def _do_join_as_guest(self) -> None:
-        self._record({"kind": "set_aside", "data": {"preparation": "begins"}})
+        self._record(self._values.preparation)
         self._do_join()
         if not self.world.has_ready_pod(self._host().name):
             raise Stopped("TIMED_OUT")
@@ -347,7 +358,7 @@ class Tasks:
         elif not dict(grown.named).get(place):
             grown = grown._replace(empty=grown.empty | new)
         self.world = self.world.with_cluster(name, grown).later()
-        trial = self._arguments["marker"]
+        trial = self._values.marker
         marker = Table(trial, host=host.name, created_on=trial.get("created_on") or trial["host"]) if trial else None
         self._change_host(cluster=name, marker=marker, opened=host.opened if trial else "", inherited=True)
         self._change_host(joined_at=self.world.time)
@@ -358,16 +369,11 @@ class Tasks:
             self._change_host(left_token=True)
             raise Stopped("the run dies")
         # The tasks wait until every member responds that did before.
-        need(there.members - self.world.living(name) <= set(self._arguments["down"]), "a member is down")
-        if self._goal.kind == "rehearse":
-            return
-        if not is_guest:
+        need(there.members - self.world.living(name) <= set(self._values.down), "a member is down")
+        if self._values.is_permanent:
             self._label(name, adopted=host.name)
-        data = {"joined_at": self.world.time, "version": host.release, "platform_id": self._arguments["machine"]}
-        kind = "joined" if is_guest else "expanded"
-        self._record(
-            {"kind": kind, "data": {**data, **self._arguments["for_event"], "addresses": [self._arguments["address"]]}}
-        )
+        joined = {"joined_at": self.world.time, "version": self._values.version, "addresses": [self._target.address]}
+        self._record(self._values.event, {**joined, "host_id": ""})
 
     def _do_delete_join_token(self) -> None:
         self._working()
@@ -375,10 +381,9 @@ class Tasks:
 
     def _do_record_join(self) -> None:
         self._do_delete_join_token()
-        (event,) = self._arguments["events"]
-        if event["kind"] == "expanded":
-            self._label(self._step.cluster, adopted=self._arguments["node"])
-        self._record({**event, "data": {**event["data"], **self._arguments["for_event"]}})
+        if self._values.is_permanent:
+            self._label(self._step.cluster, adopted=self._values.node)
+        self._record(self._values.event)
 
     def _do_record_departure(self) -> None:
         self._do_catch_up()
@@ -387,15 +392,15 @@ class Tasks:
         self._working()
 
     def _do_keep_member(self) -> None:
-        self._label(self._working(), adopted=self._arguments["node"])
-        self._record({"kind": "expanded"})
+        self._label(self._working(), adopted=self._values.node)
+        self._record(self._values.event)
 
     def _do_remove(self) -> None:
         name, node = self._working(), self._step.subject
         world, one, place = self.world, self.world.clusters[name], PLACE[node]
         counted = node in world.living(name) - one.guests and len(one.at(place)) <= dict(one.named).get(place, 0)
         if world.replication == FAILS and counted:
-            if self._arguments["may_fail"]:
+            if self._values.may_fail:
                 return
             raise Stopped("REMOVE_INCOMPLETE")
         gone = {world.hosts[node].machine} if world.forgets else set[str]()
@@ -410,21 +415,20 @@ class Tasks:
         if world.replication == ADAPTS:
             left = left.naming(place, len(left.at(place)))
         self.world = world.with_cluster(name, left)._replace(service=world.service - {node})
-        data = {"version": self._arguments["version"], "platform_id": self._arguments["machine"]}
-        self._record({"kind": "removed", "data": {**data, **self._arguments["for_event"]}})
+        self._record(self._values.event)
 
     def _do_record_members(self) -> None:
         name = self._working()
-        self._record({"kind": "observed_members", "subject": name, "data": self._arguments["observed"]})
+        self._record(self._values.event)
         if self._run.event_log():
             self._label(name, self._folded()["generations"], self._folded()["guests"])
 
     def _do_catch_up(self) -> None:
-        for event in self._arguments["events"]:
+        for event in self._values.events:
             self._record(event)
 
     def _do_record_move(self) -> None:
-        self._record(self._arguments["moving"])
+        self._record(self._values.event)
 
     def _label(self, name: str, generations: Any = (), guests: Any = (), adopted: str = "") -> None:
         """Module ``generation_label``, which only warns if Kubernetes does not respond."""
@@ -467,19 +471,19 @@ class Tasks:
         members = [self.world.hosts[name]._replace(destination="B") for name in self.world.living(self._host().cluster)]
         self.world = self.world.with_hosts(*members).reading(self.world.sources | {"B"})
         self._change_host(inherited=False)
-        if not self._arguments["store_takes_it"]:
+        if not self._values.ships_first_backup:
             return
         if not self.world.landing_up:
             # Clients are served by now, which a missing first backup must not hold up.
             raise Stopped("the first backup does not arrive")
-        self._back_up(self._host().cluster, self._arguments["address"] if self._arguments["writes_canary"] else "")
+        self._back_up(self._host().cluster, self._target.address if self._values.writes_canary else "")
 
     def _do_take_last_backup(self) -> None:
         """A failure does not end the run."""
-        has_no_source = self._arguments["needs_destination"] and "dsm_recovery_sources" in self.world.unset
+        has_no_source = self._values.needs_destination and "dsm_recovery_sources" in self.world.unset
         if not self.world.landing_up or has_no_source:
             return
-        if self._arguments["needs_destination"]:
+        if self._values.needs_destination:
             recovery = self.world.clusters[self._step.cluster]
             self.world = self.world.with_cluster(self._step.cluster, recovery._replace(destination="B"))
         # The delivery host of a former production has a variable of its own.
@@ -488,9 +492,9 @@ class Tasks:
         self._back_up(self._working(), "")
         self.world = self.world.reading(sources)
         last = self.world.stores[self._store].backups[-1]
-        self.world = shipping.changed(self.world, self._store, last._replace(pinned=self._arguments["why"]))
-        if self._arguments["production"]:
-            self.tried = self.tried._replace(isolations=tuple(self._arguments["others"]))
+        self.world = shipping.changed(self.world, self._store, last._replace(pinned=self._values.pinned_because))
+        if self._values.production:
+            self.tried = self.tried._replace(isolations=tuple(self._values.members))
 
     def _do_ship(self) -> None:
         """The real step verifies, too. Here that is left to the next steps, so that a run can end in between."""
@@ -526,19 +530,22 @@ class Tasks:
 
     def _stored(self) -> Backup:
         store = self.world.stores[self._store]
-        backup = next((one for one in store.backups if one.name == self._arguments["backup_id"]), None)
+        backup = next((one for one in store.backups if one.name == self._target.backup_id), None)
         if not store.takes or not backup:
             raise Impossible("the store cannot change the backup")
         return backup
 
     # -- parts of several steps ---------------------------------------------------------------------------------------
-    def _record(self, event: Data) -> None:
-        """Append to the event log, unless the plan has said that there is none to write to."""
+    def _record(self, event: StepEvent | None, reported: Data | None = None) -> None:
+        """Append to the event log, unless the plan has said that there is none to write to.
+
+        :param reported: the result of the step's module, if the event needs it
+        """
         if event and self._run.event_log() and not self.world.stores[self._store].log_is_damaged:
             if not self.world.stores[self._store].takes:
                 raise Stopped("the event cannot be recorded")
-            subject = event.get("subject", self._arguments["node"])
-            self.world = shipping.recorded(self.world, self._store, event["kind"], subject, event.get("data", {}))
+            data = complete_event(vars(event), reported)["data"] if reported else event.data
+            self.world = shipping.recorded(self.world, self._store, event.kind, event.subject, data)
 
     def _canary(self, address: str, wrote: bool = False, checked: bool = False) -> str:
         """Run module ``canary``, and keep its result as the action plugin does. Returns the value, "" if it fails."""
@@ -561,7 +568,7 @@ class Tasks:
         return self._step.cluster
 
     def _host(self) -> Host:
-        name = self.world.inventory.get(self._arguments["host"], "")
+        name = self.world.inventory.get(self._target.host, "")
         need(name and answers.reaches(self.world, "controller", name), "the host does not respond")
         return self.world.hosts[name]
 

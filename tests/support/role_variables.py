@@ -24,12 +24,15 @@ _READ_IN_JOBS = {
     "backup_ship": ("shipping/shipment_*.py", "shipping/delivery_listing.py", "shipping/transfer_plan.py"),
     "backup_store": ("store/*.py",),
     "backup_verify": ("shipping/verification_plan.py",),
+    "carry_out": ("steps/role_settings.py",),
     "cluster_status": ("status/node_status.py", "observation/node_probes.py"),
     "discover": ("discovery/host_discovery.py", "discovery/host_keys.py", "discovery/site_commands.py"),
+    "join_node": ("steps/join_plan.py",),
     "label_datacenters": ("upkeep/label_plan.py",),
     "quorum_watch": ("upkeep/watcher_plan.py",),
     "readiness": ("readiness/readiness_*.py", "observation/store_state.py"),
     "recovery_kit": ("upkeep/kit_plan.py",),
+    "rehearsal": ("steps/rehearsal.py",),
     "peer_query": ("observation/member_search.py",),
 }
 _FIRST_LINE = "      # `make pages` writes the rest of the description from the table of settings.\n"

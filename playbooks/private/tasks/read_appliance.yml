@@ -8,7 +8,6 @@
   ignore_unreachable: true
   failed_when: false
   register: __dsm_appliance_read
-  vars: {__dsm_node_options: true}
 
 - name: Find out where DSM delivers its backups
   kmsops.fortanix_dsm.appliance_report:
@@ -26,4 +25,3 @@
     - __dsm_appliance_report.delivery_paths | length > 0
     - not __dsm_appliance_read.answers.installed | default(true)
   register: __dsm_deliveries_read
-  vars: {__dsm_node_options: true}

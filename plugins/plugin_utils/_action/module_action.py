@@ -10,21 +10,15 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
+from .._output.stdout_owner import is_collection_file
 from .module_call import CallOptions, Data, ModuleCall
 from .module_table import MODULES
 from .read_back import build_read_back_options
 from .running_task import RunningTask
 
-REUSE = "__dsm_reuse_seconds"
 SKIP_SILENT = "__dsm_skip_if_silent"
 WAITS_FOR_SITE = "__dsm_waits_for_site"
-PROBES_ISOLATION = "__dsm_probes_isolation"
-LISTS_FOR_PLANS = "__dsm_lists_for_plans"
 NEW_LOGIN = "__dsm_new_login"
-TAKES_READ_BACK = "__dsm_takes_read_back"
-#: It is true, or has the values that the role has for some of the node options. As arguments of the task, these could
-#: not be told from the ``module_defaults`` of the play.
-NODE_OPTIONS = "__dsm_node_options"
 #: The task is the last of its step that changes the node. Its module then reads the node, as an observation does.
 READS_BACK = "__dsm_reads_back"
 
@@ -54,15 +48,12 @@ class ModuleAction(ActionBase):
 
 
 def _read_call_options(task: RunningTask) -> CallOptions:
-    node_options = task.read_variable(NODE_OPTIONS)
+    # A user's task, even in a file that one of the roles includes, passes exactly the options that it has.
+    is_own_task = is_collection_file(task.definition.get_path())
     return CallOptions(
-        node_options={} if node_options is True else node_options or None,
-        reuse_seconds=float(task.read_variable(REUSE) or 0),
+        node_options={} if is_own_task else None,
         skips_if_silent=bool(task.read_variable(SKIP_SILENT)),
         waits_for_site=bool(task.read_variable(WAITS_FOR_SITE)),
-        probes_isolation=bool(task.read_variable(PROBES_ISOLATION)),
-        lists_for_plans=bool(task.read_variable(LISTS_FOR_PLANS)),
         new_login=bool(task.read_variable(NEW_LOGIN)),
-        takes_read_back=bool(task.read_variable(TAKES_READ_BACK)),
         read_back=build_read_back_options(task.settings, task.target) if task.read_variable(READS_BACK) else {},
     )

@@ -302,7 +302,7 @@ class ModuleCall:
     def _use_firewall(self) -> Data:
         """Run the module, unless the controller only needs its own source address."""
         arguments = self._arguments
-        asks_only_source = arguments.get("state") == "source" and set(arguments) == {"state", "address"}
+        asks_only_source = arguments.get("state") == "source" and set(arguments) - {"appliance"} == {"state", "address"}
         if asks_only_source and self._task.is_on_controller and self._task.can_work_in_process:
             source = node_firewall.find_source_address(str(arguments["address"]))
             return {"changed": False, "source": source, "is_translated": False}

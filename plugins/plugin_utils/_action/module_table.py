@@ -13,7 +13,7 @@ import typing as t
 
 from .._settings.duration_settings import PRUNING_AGES
 
-#: Options of modules, and the variables of the node that they get if their task has ``__dsm_node_options``
+#: Options of modules, and the variables of the node that they get in the collection's own tasks
 APPLIANCE = {"appliance": "dsm_appliance"}
 KUBECONFIG = {"kubeconfig": "dsm_kubeconfig"}
 CLUSTER = {**APPLIANCE, **KUBECONFIG}

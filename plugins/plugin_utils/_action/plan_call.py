@@ -16,6 +16,7 @@ from ...module_utils._base.problems import Problem
 from ...module_utils._base.reasons import parse_accepted_codes
 from ...modules import plan
 from .._common.awx_launch import AFTER_RESTORE
+from .._plan.execution.step_settings import StepSettings
 from .._plan.goal_traits import GOAL_TRAITS
 from .._plan.plan_options import check_names_and_times
 from .._plan.plan_result import build_plan_result
@@ -23,6 +24,7 @@ from .._plan.plan_types import ACCEPTED_BY_NAME
 from .._plan.planner_input import PlannerInput
 from .._settings.duration_settings import require_valid_step_durations
 from .._settings.setting_lookup import Evaluate, Settings
+from . import call_registry, permissions
 from .observation_cache import ObservationCache
 from .planner_observations import (
     choose_observation_window,
@@ -34,6 +36,14 @@ from .planner_observations import (
 )
 
 _REQUIRED_IF = [("goal", goal, [traits.needs]) for goal, traits in GOAL_TRAITS.items() if traits.needs]
+
+
+class RoleInput(t.NamedTuple):
+    """What the ``carry_out`` role adds to the options of a plan, which always follows an observation."""
+
+    settings: StepSettings
+    #: See :func:`list_unread_places`
+    places: t.Mapping[str, t.Any]
 
 
 def validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -50,7 +60,7 @@ def validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
     return dict(checked.validated_parameters)
 
 
-def run_planner(context: ModuleContext, seen: PlannerInput) -> ModuleOutcome:
+def run_planner(context: ModuleContext, seen: PlannerInput, settings: StepSettings | None = None) -> ModuleOutcome:
     """Return the plan based on the hosts' reports."""
     if not seen.hosts:
         raise Refused(
@@ -66,7 +76,7 @@ def run_planner(context: ModuleContext, seen: PlannerInput) -> ModuleOutcome:
         Problem("HOST_UNKNOWN", f"{name} is not in the inventory", remedy) for name in named if name not in known
     ]
     refuse_unless_accepted(unknown + check_names_and_times(params["goal"], seen), (), "Nothing was planned.")
-    return ModuleOutcome(False, **build_plan_result(params, seen))
+    return ModuleOutcome(False, **build_plan_result(params, seen, settings))
 
 
 def make_plan(
@@ -75,6 +85,7 @@ def make_plan(
     evaluate: Evaluate,
     is_preview: bool,
     extra_vars: t.Container[str],
+    role: RoleInput | None = None,
 ) -> dict[str, t.Any]:
     """Return the result of the ``plan`` module, or raise :class:`DsmError`.
 
@@ -85,8 +96,8 @@ def make_plan(
     settings = Settings(known, evaluate)
     is_first_plan = not params["after"]
     if is_first_plan and params["goal"] != "status":
-        require_valid_step_durations(settings, known, evaluate)
-    window = choose_observation_window(params, known)
+        require_valid_step_durations(settings, known, role.settings.role.list_durations() if role else {})
+    window = choose_observation_window(params, known, follows_observation=role is not None)
     accepted = select_unexpired_acceptances(parse_accepted_codes(params["accept"]), read_utc_date())
     by_name = list_codes_accepted_by_name(settings)
     if known.get(AFTER_RESTORE):
@@ -95,13 +106,24 @@ def make_plan(
         by_name = [code for code in by_name if code not in ACCEPTED_BY_NAME["dsm_attested_by"]]
     params["accept"] = accepted + by_name
     context = ModuleContext(params, is_preview)
-    places = evaluate(known.get("__dsm_backup_places", {}))
+    places = role.places if role else {}
     observations = collect_planner_input(context, known, settings, window=window, places=places, extra_vars=extra_vars)
     expect_new_store(observations, params["goal"], known)
-    planned = build_module_result(run_planner(context, observations), context)
-    for after in (planned["progress"], planned["round"]["after"]):
-        after["window"] = list(window)
+    planned = build_module_result(run_planner(context, observations, role.settings if role else None), context)
+    planned["progress"]["window"] = list(window)
+    if role:
+        planned["round"]["after"]["window"] = list(window)
     return planned
+
+
+def permit_next_step(host: str, params: t.Mapping[str, t.Any], next_step: t.Mapping[str, t.Any]) -> None:
+    """Permit the role call on a host to carry out a plan's next step. Refuse if the call itself has been refused."""
+    begins_clean_up = params["ended"] and not params["after"]
+    call = call_registry.read_call(host).after_plan(next_step.get("name", ""), begins_clean_up)
+    if call.is_withdrawn:
+        refuse_unless_accepted([permissions.explain_denial(call, "no step was planned")], (), "The role has stopped.")
+    call_registry.write_call(host, call)
+    call_registry.write_remaining_work(host, "" if call.is_preview else next_step.get("told", ""))
 
 
 def announce_next_step(planned: t.Mapping[str, t.Any]) -> None:

@@ -40,11 +40,20 @@ class Stopwatch:
         """Record one poll of the service name. The time between a task's first and last poll counts as waiting."""
         self._write(task=task)
 
-    def since(self, began: float, command_seconds: float) -> RunTime:
-        """Return the breakdown of the time elapsed since ``began``.
+    def note_site_command(self, result: t.Mapping[str, t.Any]) -> None:
+        """Record the run time of one of the site's commands, from the result of ``ansible.builtin.command``."""
+        self._write(site=_parse_delta(str(result.get("delta") or "")))
 
-        :param command_seconds: the time spent running the site's own commands
-        """
+    def note_site_tasks(self, is_running: bool) -> None:
+        """Record the start or the end of one of the site's task files."""
+        starts = [note["at"] for note in self._read() if note.get("starts_tasks")]
+        if is_running:
+            self._write(starts_tasks=True)
+        elif starts:
+            self._write(site=self._clock() - starts[-1])
+
+    def since(self, began: float) -> RunTime:
+        """Return the breakdown of the time elapsed since ``began``."""
         notes = [note for note in self._read() if note["at"] >= began]
         attempts = group_by_key((note["task"], note["at"]) for note in notes if "task" in note)
         waited = sum(max(times) - min(times) for times in attempts.values())
@@ -52,7 +61,7 @@ class Stopwatch:
             id=f"{began:.3f}",
             seconds=self._clock() - began,
             vendor=sum(note.get("vendor", 0.0) for note in notes),
-            site=command_seconds + waited,
+            site=sum(note.get("site", 0.0) for note in notes) + waited,
         )
 
     def _write(self, **note: t.Any) -> None:
@@ -67,14 +76,9 @@ class Stopwatch:
         return notes
 
 
-def measure_run_time(began: float | str, command_seconds: float | str) -> RunTime:
-    """Return the ``run`` option for the ``drill`` module. Before ansible-core 2.19, facts are passed as strings."""
-    return Stopwatch().since(float(began), float(command_seconds))
-
-
-def sum_command_seconds(result: t.Mapping[str, t.Any]) -> float:
-    """Return the total run time of an ``ansible.builtin.command`` task, including all items of a loop."""
-    return sum(_parse_delta(str(one.get("delta") or "")) for one in result.get("results", [result]))
+def measure_run_time(began: float) -> RunTime | dict[str, object]:
+    """Return the ``run`` option for the ``drill`` module, or {} for a run that is not timed."""
+    return Stopwatch().since(began) if began else {}
 
 
 def _parse_delta(delta: str) -> float:

@@ -11,12 +11,13 @@ import typing as t
 from ansible import constants
 
 from ...module_utils._base.filesystem.text_encoding import list_printed_lines
+from ...module_utils._base.problems import Way
 from ...module_utils._base.process.site_commands import HIDDEN_OUTPUT, SiteCommand, redact_secrets
 from .._common.entry_wording import format_cause
 from .._common.failures import list_failed_items, read_failure
 from .._common.reason_wording import build_failure_result
 from .._common.site_task_files import read_task_error_line
-from .._common.summary_fields import list_entry_ways, serialise_entries
+from .._common.summary_fields import list_entry_ways
 
 Data = t.Mapping[str, t.Any]
 #: Characters of the output that are repeated
@@ -51,12 +52,12 @@ def describe_cause(result: Data) -> str:
     return "; ".join(format_cause(problem).rstrip(".") for problem in read_failure(result).problems)
 
 
-def list_fixes(result: Data, task: Data | None = None) -> list[t.Any]:
+def list_fixes(result: Data, task: Data | None = None) -> list[Way]:
     """Return the ways that one of this collection's modules has offered, for use in another problem."""
     if _is_foreign(result) or is_hidden(result, task or {}):
         return []
     failure = read_failure(result)
-    return serialise_entries(dict.fromkeys([*list_entry_ways(failure.problems), *failure.ways]))
+    return list(dict.fromkeys([*list_entry_ways(failure.problems), *failure.ways]))
 
 
 def _is_foreign(result: Data) -> bool:

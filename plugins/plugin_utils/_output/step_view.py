@@ -156,7 +156,7 @@ class StepView(Summarizer):
             read_result_attribute(result, "host").name,
         )
         # A status query, such as the one after a failure, does not end a step.
-        if action == "kmsops.fortanix_dsm.plan" and "round" in found and not found["state"]:
+        if action == "kmsops.fortanix_dsm.round_plan" and "round" in found and not found["state"]:
             self._note_plan(host, found)
         for message in read_task_messages(result):
             self._queue_message(host, message)

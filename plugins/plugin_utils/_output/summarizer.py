@@ -207,7 +207,7 @@ class Summarizer:
             self._run.pages.append(found["page"] if host == "localhost" else f"{found['page']} on {host}")
             self._run.touched = self._run.touched or bool(found.get("changed"))
             return
-        if task.action.endswith(".plan") and found.get("summary"):
+        if task.action.endswith((".plan", ".round_plan")) and found.get("summary"):
             self._run.note_plan(host, PlanDigest.from_result(found["summary"]))
         if task.action.endswith(".canary") and task.args.get("state") == "written" and not task.check_mode:
             self._run.wrote_canary = self._run.wrote_canary or "writing" in found

@@ -114,8 +114,3 @@ GOAL_TRAITS: dict[GoalKind, GoalTraits] = {
         judges_size=False, is_about_clients=False, accepts_cluster=False, declares=False, records_fence=True,
     ),
 }  # fmt: skip
-
-
-def read_goal_traits(goal: GoalKind) -> dict[str, t.Any]:
-    """Return a goal's traits for tasks that run before the first plan. That plan will refuse an unknown goal."""
-    return GOAL_TRAITS.get(goal, GOAL_TRAITS["status"])._asdict()

@@ -14,9 +14,13 @@ from .._common.entry_wording import format_entry
 from . import plan_options
 from .execution import next_observation, node_lists
 from .execution.next_round import AfterOptions, PendingChores, StepPosition, plan_next_round, recovery_serves_clients
+from .execution.restore_facts import find_catalogue_entry
+from .execution.round_values import build_round_values
 from .execution.run_facts import ObservedRun
-from .execution.task_arguments import build_task_arguments
-from .facts import inventory_choices
+from .execution.step_settings import StepSettings
+from .execution.step_target import find_step_target
+from .execution.tasks.context import as_plain
+from .facts import inventory_choices, last_copies
 from .facts.backup_requests import describe_requested_time
 from .facts.command_hosts import list_silent_command_hosts
 from .facts.member_serials import list_member_serials
@@ -41,13 +45,17 @@ from .plan_types import Goal, Plan, Refusal, Step, join_names
 from .planner import build_plan, predict_site
 from .planner_input import PlannerInput
 from .site import Node, Site
+from .steps.host_steps import RESET
 from .steps.recovery_steps import RESTORE
 
 Data = dict[str, t.Any]
 
 
-def build_plan_result(params: Result, seen: PlannerInput) -> Data:
-    """Observe the site and make a plan. Return the values described in the module's ``RETURN``."""
+def build_plan_result(params: Result, seen: PlannerInput, settings: StepSettings | None = None) -> Data:
+    """Observe the site and make a plan. Return the values described in the module's ``RETURN``.
+
+    :param settings: given by the ``carry_out`` role, which also receives the values for its next round of tasks
+    """
     site = _observe_site(seen)
     goal = _build_goal(params, seen, site)
     planned = build_plan(goal, site)
@@ -86,18 +94,23 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
     answer = move_wording.format_run_result(goal, site, planned)
     summary = build_plan_summary(run, planned, answer)
     summary = summary._replace(warning=[*summary.warning, *choice_warnings])
+    refusals = [_serialize_refusal(refusal, seen.today) for refusal in planned.refusals]
+    of_round: Data = {}
+    if settings:
+        next_round = plan_next_round(run, planned, chores, after, position, refusals)
+        of_round = as_plain(build_round_values(run, planned, next_round, settings))
     return {
         # The callback reads this key. If Ansible masks several keys alike, it can find only the first of them.
         "summary": _build_run_summary(run, seen, planned, summary),
         "steps": [_describe_step(step) for step in planned.steps],
-        "refusals": [_serialize_refusal(refusal, seen.today) for refusal in planned.refusals],
+        "refusals": refusals,
         "reached": not planned.steps and not planned.refusals,
         "done": [step.kind.name for step in goal.done],
         "members": sorted(_predict_members(planned, goal, site)),
         "state": _build_status(run, seen, summary) if goal.kind == "status" else {},
         "around": {
             **around,
-            **_build_observed_values(run, planned),
+            **_build_observed_values(run),
             **_list_files_to_remove(run, planned, seen.today),
             "too_small": [_serialize_refusal(refusal, seen.today) for refusal in check_expanded_size(goal, site)],
             "leftovers": _list_rehearsal_leftovers(run, seen, planned),
@@ -107,10 +120,10 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
         "previous": params["after"],
         "progress": after.step,
         "news": news,
-        "round": plan_next_round(run, planned, chores, after, position),
         "answer": answer,
         **_build_messages(run, planned, summary),
         **_build_task_values(run, planned),
+        **of_round,
     }
 
 
@@ -156,18 +169,12 @@ def _name_other_store_group(seen: PlannerInput) -> str:
     return seen.second_store if uses_the_first else str(find_variable_default("dsm_store_group"))
 
 
-def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
+def _build_observed_values(run: ObservedRun) -> Data:
     return {
         "running": list_running_clusters(run.site),
         "nodes": {node.name: _describe_machine(node) for node in run.site.nodes.values()},
         "machines": {name: list_member_serials(name, run.site) for name in run.site.clusters},
-        "copies_member": next_observation.choose_copies_member(run),
-        "clients_were_seen": not run.site.service_is_assumed,
-        "canary_address": next_observation.choose_canary_address(run, planned),
-        "service_was_silent": next_observation.service_was_silent(run, planned),
         "limits": run.build_limits_note(),
-        "disaster_at": run.format_disaster_time(),
-        "firewalls": node_lists.list_firewalls_to_renew(run, planned),
         "redirection": node_lists.build_rehearsal_redirection(run),
         "rehearsal_host": run.judge_rehearsal_host(),
     }
@@ -229,31 +236,30 @@ def _build_task_values(run: ObservedRun, planned: Plan) -> Data:
     can_go_on = bool(planned.steps) and not planned.refusals
     restore = next((step for step in planned.steps if step.kind is RESTORE), None)
     return {
-        "next": _build_next_step(run, planned) if can_go_on else {},
+        "next": _build_next_step(run, planned.steps[0]) if can_go_on else {},
         "ask": next_observation.plan_next_observation(run, planned.steps) if can_go_on else {},
         "tries": next_observation.list_due_probes(run, planned),
-        "joins": _build_step_arguments(run, next_observation.find_unchecked_join(run, planned)),
-        "restores": _build_step_arguments(run, restore),
+        "joins": _describe_target(run, next_observation.find_unchecked_join(run, planned)),
+        "restores": {**_describe_target(run, restore), "backup": find_catalogue_entry(run, restore)} if restore else {},
         "host": run.host(),
         "production": run.production(),
         "log": run.event_log(),
     }
 
 
-def _build_next_step(run: ObservedRun, planned: Plan) -> Data:
-    """Return the first step, with its title and the codes that the operator has overridden for it."""
-    step = planned.steps[0]
+def _build_next_step(run: ObservedRun, step: Step) -> Data:
+    """Return the first step with its title. The module that wipes a host also learns whether its data is elsewhere."""
+    wiped = run.site.cluster_on(step.host) if step.kind is RESET else None
     return {
-        **_build_step_arguments(run, step),
+        **_describe_target(run, step),
         "told": capitalise(step.summary(run.site)),
-        "waived": sorted({refusal.code for refusal in planned.accepted if refusal.step == step}),
+        "last_backup": last_copies.find_last_backup(run.goal, wiped, run.site) if wiped else "",
+        "has_nothing_new": wiped is not None and last_copies.has_nothing_new(wiped, run.site),
     }
 
 
-def _build_step_arguments(run: ObservedRun, step: Step | None) -> Data:
-    if not step:
-        return {}
-    return {**_describe_step(step), **build_task_arguments(run, step)}
+def _describe_target(run: ObservedRun, step: Step | None) -> Data:
+    return vars(find_step_target(run, step)) if step else {}
 
 
 def _describe_step(step: Step) -> Data:

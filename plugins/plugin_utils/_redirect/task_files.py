@@ -263,11 +263,6 @@ def _describe_installation(package: str) -> str:
     return f"install it alongside ansible-core: {with_pip}"
 
 
-def check_redirect_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[dict[str, t.Any]]:
-    """Run :func:`check_task_files` on ``dsm_open_service_steps``, and return the reasons as plain dictionaries."""
-    return [reason.as_dict() for reason in check_task_files("dsm_open_service_steps", steps, inventories)]
-
-
 def list_unrehearsed_steps(steps: t.Any, inventories: t.Sequence[str]) -> site_task_files.RedirectFindings:
     """Return the parts of a site's steps that a rehearsal cannot test. Bundled task files report their own."""
     claims = []

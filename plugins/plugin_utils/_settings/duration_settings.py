@@ -39,15 +39,8 @@ OPTIONS = frozenset(
 )
 #: The options that have durations among their suboptions
 WITH_OPTIONS = ("isolation",)
-#: The variables and ``carry_out`` options that a plan's steps read, possibly long after the first change
+#: The variables that a plan's steps read, possibly long after the first change
 _VARIABLES_OF_STEPS = variables.list_with_check(Check.BEFORE_FIRST_STEP)
-OPTIONS_OF_STEPS = (
-    "carry_out_backup_wait",
-    "carry_out_join_timeout",
-    "carry_out_prove_timeout",
-    "carry_out_remove_timeout",
-    "carry_out_timeout",
-)
 
 
 def convert_duration_options(
@@ -82,13 +75,9 @@ def _check_retention_option(option: str, value: t.Any, task_vars: Data) -> list[
     return retention_mistakes.check_retention_age(holders[0] if holders else option, value)
 
 
-def require_valid_step_durations(
-    settings: setting_lookup.Settings, task_vars: Data, evaluate: setting_lookup.Evaluate
-) -> None:
+def require_valid_step_durations(settings: setting_lookup.Settings, task_vars: Data, role_options: Data) -> None:
     """Raise :class:`Refused` if a later step would fail because of an invalid duration."""
-    given = {name: evaluate(task_vars.get(name)) for name in OPTIONS_OF_STEPS}
-    given.update(settings.read_for_play(_VARIABLES_OF_STEPS))
-    parse_durations(given, task_vars)
+    parse_durations({**role_options, **settings.read_for_play(_VARIABLES_OF_STEPS)}, task_vars)
 
 
 def parse_durations(given: Data, task_vars: Data) -> dict[str, float]:

@@ -12,16 +12,9 @@ import typing as t
 import jinja2
 from ansible.module_utils.common.yaml import yaml_load
 
-from . import host_variables, setting_lookup, typed_values, value_origins
+from . import setting_lookup, typed_values, value_origins
 
 _ROLES = pathlib.Path(__file__).parents[3] / "roles"
-#: The options that ``carry_out`` takes from the role that calls it, without the name of that role
-OPTIONS_OF_CALLERS = (
-    *("store", "store_datacenter", "report_host", "production", "production_endpoints", "port"),
-    *("staging", "host_key_file", "push_address", "push_port", "push_user"),
-    *("forbidden_paths", "isolate_become", "minimum_size"),
-    *("backup_wait", "join_timeout", "prove_timeout", "remove_timeout", "timeout"),
-)
 #: The options that make a decision for one run. Like the ``dsm_`` decisions, they have no effect in the inventory.
 DECISIONS = (
     "backup_config_apply",
@@ -34,18 +27,6 @@ DECISIONS = (
     "dr_restore_inventory_outdated",
     "join_node_accept",
 )
-#: Other roles that restore a backup. The ``dr_restore`` options apply to them, so a rehearsal matches a real recovery.
-_RESTORING = ("open_service", "rehearsal")
-
-
-@setting_lookup.reads_undefined
-@jinja2.pass_context
-def read_caller_options(context: t.Any, role: str) -> dict[str, t.Any]:
-    """Return the plain values of the options that a role passes to ``carry_out``, without the role's name."""
-    owners = ("dr_restore", role) if role in _RESTORING else (role,)
-    suffixes = {f"{owner}_{suffix}": suffix for owner in owners for suffix in OPTIONS_OF_CALLERS}
-    given = {name: context[name] for name in suffixes if name in context}
-    return {suffixes[name]: value for name, value in host_variables.evaluate_variables(given, given).items()}
 
 
 def read_option_specs(role: str, entry_point: str = "main") -> dict[str, t.Any]:

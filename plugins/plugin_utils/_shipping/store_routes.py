@@ -23,8 +23,8 @@ Known = t.Mapping[str, t.Any]
 
 _CONNECTION = ("inventory_hostname", "ansible_ssh_host", "ansible_host", "ansible_ssh_port", "ansible_port")
 _SSH_PORT = 22
-#: The key under which the result of a scan has its route, which is also the loop variable of ``copy_backup.yml``
-ROUTE = "__dsm_route"
+#: The key under which the result of a scan has its route
+ROUTE = "route"
 
 
 class Route(t.TypedDict):
@@ -74,13 +74,14 @@ def _parse_session(ssh_connection: str) -> tuple[str, int]:
         return "", 0
 
 
-def choose_store_route(routes: t.Sequence[Route], scans: Known, host_keys: str) -> Route:
+def choose_store_route(routes: t.Sequence[Route], scan: t.Callable[[Route], Known], host_keys: str) -> Route:
     """Return the first route that works. If none does, return the first, so that the copy reports the cause.
 
-    :param scans: the results of ``ssh-keyscan`` in a loop over the routes
+    :param scan: returns the result of ``ssh-keyscan`` on the store. It is not needed if there is only one route.
     """
-    working = (scan[ROUTE] for scan in scans.get("results") or () if _shows_host_key(scan, host_keys))
-    return next(working, routes[0])
+    if len(routes) == 1:
+        return routes[0]
+    return next((route for route in routes if _shows_host_key(scan(route), host_keys)), routes[0])
 
 
 def check_store_route(store: str, host: str, scans: Known, host_keys: str) -> list[Problem]:

@@ -21,7 +21,6 @@
   any_errors_fatal: false
   diff: false
   register: __backup_config_files
-  vars: {__dsm_node_options: true}
 
 - name: Fail if the files cannot be changed
   kmsops.fortanix_dsm.config_comparison:

@@ -15,4 +15,3 @@
   any_errors_fatal: false
   diff: false
   register: backup_config_look
-  vars: {__dsm_node_options: true}

@@ -40,7 +40,6 @@
         apply_argv: "{{ 'dsm_apply_config_argv' | kmsops.fortanix_dsm._setting }}"
         accept: "{{ __backup_config_codes }}"
       register: __backup_config_set
-      vars: {__dsm_node_options: true}
 
     - name: Show the result
       kmsops.fortanix_dsm.show:

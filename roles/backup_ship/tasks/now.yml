@@ -32,8 +32,6 @@
     accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
   delegate_to: "{{ __backup_ship_planned.member }}"
   register: __backup_ship_started
-  vars:
-    __dsm_node_options: true
 
 - name: Record the snapshot's start time and the cluster members
   kmsops.fortanix_dsm.ledger:

@@ -3,7 +3,6 @@
 ---
 - name: Label the production nodes with the cluster generation
   kmsops.fortanix_dsm.generation_label:
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
     generations: "{{ __backup_ship_planned.generations }}"
     guests: "{{ __backup_ship_planned.guests }}"
   delegate_to: "{{ __backup_ship_planned.member | default(inventory_hostname, true) }}"

@@ -6,9 +6,6 @@
   ansible.builtin.import_tasks: settings.yml
 
 - name: Query the nodes, the API and the store
-  ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
-  loop: [observe/ask_hosts, observe/ask_api, observe/ask_store]
-  loop_control:
-    loop_var: __carry_out_part
+  ansible.builtin.import_tasks: observe/ask_all.yml
   vars:
-    __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", spoken_for: {}, reuse: 60}
+    __carry_out_ask: {reuse: 60}

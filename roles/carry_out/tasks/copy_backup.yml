@@ -2,55 +2,47 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Copies the chosen backup to the host that will restore it, then runs the plan's first step.
+# The values in carry_out_plan.backup_copy are CopyBackupTasks.
 - name: Record the phase
   ansible.builtin.import_tasks: record/record_phase.yml
   vars:
     __carry_out_phase: copy
-  when: not __carry_out_begins_with_copy
+  when: carry_out_plan.record.start.phase | default('') != 'copy'
 
 - name: Read the store's public SSH key
   kmsops.fortanix_dsm.lenient_command:
-    argv: [ssh-keygen, -y, -f, "{{ __carry_out_store_key }}"]
+    argv: [ssh-keygen, -y, -f, "{{ __carry_out_settings.store_key }}"]
     stdin: ''
-  delegate_to: "{{ __carry_out_store_host }}"
+  delegate_to: "{{ __carry_out_settings.store_host }}"
   changed_when: false
   register: __carry_out_public_key
 
-# Run on the node, because the user may be set in the inventory, on the command line, in AWX or in an SSH configuration.
-# An alias, a tunnel or a port in the controller's SSH configuration is not valid on the store.
 - name: Find the user, address and port of Ansible's connection to the node
-  ansible.builtin.command:
-    argv: [sh, -c, id -un && echo "$SSH_CONNECTION"]
-    stdin: ''
+  kmsops.fortanix_dsm.login_query:
+    settings: "{{ __carry_out_settings }}"
+    address: "{{ carry_out_plan.backup_copy.address }}"
   vars:
     ansible_become: false
-  changed_when: false
   register: __carry_out_login
-
-- name: Test the possible routes from the store to the node
-  kmsops.fortanix_dsm.lenient_command:
-    argv: [ssh-keyscan, -t, "ed25519,ecdsa,rsa", -p, "{{ __dsm_route.port }}", --, "{{ __dsm_route.address }}"]
-    stdin: ''
-  delegate_to: "{{ __carry_out_store_host }}"
-  loop: "{{ __carry_out_routes }}"
-  loop_control:
-    loop_var: __dsm_route
-  changed_when: false
-  failed_when: false
-  when: __carry_out_routes | length > 1
-  register: __carry_out_scans
 
 - name: Copy the backup to the node
   block:
     - name: Authorise the store's SSH key temporarily
       kmsops.fortanix_dsm.store_access:
         state: present
-        user: "{{ __carry_out_user }}"
+        user: "{{ __carry_out_login.user }}"
         public_key: "{{ __carry_out_public_key.stdout }}"
-        staging: "{{ carry_out_staging }}"
-        host_key_file: "{{ carry_out_host_key_file }}"
-        accept: "{{ carry_out_accept }}"
+        staging: "{{ __carry_out_settings.staging }}"
+        host_key_file: "{{ __carry_out_settings.host_key_file }}"
+        accept: "{{ __carry_out_settings.accept }}"
       register: __carry_out_access
+
+    - name: Test the possible routes from the store to the node
+      kmsops.fortanix_dsm.route_choice:
+        routes: "{{ __carry_out_login.routes }}"
+        host_keys: "{{ __carry_out_access.host_keys }}"
+      delegate_to: "{{ __carry_out_settings.store_host }}"
+      register: __carry_out_route
 
     - name: Copy the backup
       ansible.builtin.import_tasks: push_backup.yml
@@ -60,40 +52,36 @@
     - name: Repair the store's Python environment and retry
       ansible.builtin.include_tasks: mend_store_python.yml
       when:
-        - __carry_out_copied.staged is not defined
-        - __carry_out_copied.error_code | default('') != 'CORRUPT'
-
-    - name: Save the location of the copy
-      ansible.builtin.set_fact:
-        carry_out_copy: "{{ __carry_out_copy }}"
-        __carry_out_notes_of_copy:
-          staged.json: "{{ carry_out_plan.restores.staged | combine({'copy': __carry_out_copy, 'production': carry_out_plan.restores.production}) }}"
-      vars:
-        __carry_out_copy: "{{ carry_out_plan.restores.backup | combine({'path': __carry_out_copied.staged.path, 'sha256': __carry_out_copied.staged.sha256}) }}"
-      when: __carry_out_copied.staged is defined
+        - __carry_out_pushed.staged is not defined
+        - __carry_out_pushed.error_code | default('') != 'CORRUPT'
   always:
-    # The record allows the copy to be restored without the store.
+    - name: Find the location of the copy
+      kmsops.fortanix_dsm.copy_result:
+        planned: "{{ carry_out_plan.backup_copy }}"
+        access: "{{ __carry_out_access }}"
+        pushed: "{{ __carry_out_pushed | default({}) }}"
+      register: carry_out_copy
+
     - name: Remove the store's temporary SSH key and record the copy
       kmsops.fortanix_dsm.store_access:
         state: absent
-        user: "{{ __carry_out_user }}"
+        user: "{{ __carry_out_login.user }}"
         public_key: "{{ __carry_out_public_key.stdout }}"
-        notes: "{{ __carry_out_notes_of_copy if __carry_out_access is succeeded and __carry_out_copied.staged is defined else {} }}"
+        notes: "{{ carry_out_copy.notes }}"
       vars:
-        # The isolate step starts by reading the node's state.
-        __dsm_reads_back: "{{ __carry_out_step.name == 'isolate' }}"
+        __dsm_reads_back: "{{ carry_out_plan.backup_copy.reads_back }}"
 
 - name: Mark the backup as damaged so that the next plan skips it
   kmsops.fortanix_dsm.backup_verify:
-    store: "{{ __carry_out_store_path }}"
-    cluster_id: "{{ carry_out_plan.restores.backup.cluster_id }}"
-    ids: ["{{ carry_out_plan.restores.backup.id }}"]
+    store: "{{ __carry_out_settings.store_path }}"
+    cluster_id: "{{ carry_out_plan.backup_copy.backup.cluster_id }}"
+    ids: ["{{ carry_out_plan.backup_copy.backup.id }}"]
     report_only: true
-    run_id: "{{ __carry_out_run }}"
-  delegate_to: "{{ __carry_out_store_host }}"
+    run_id: "{{ carry_out_plan.backup_copy.run_id }}"
+  delegate_to: "{{ __carry_out_settings.store_host }}"
   # Even if the store is read-only, the run tries each backup only once.
   failed_when: false
-  when: __carry_out_copied.staged is not defined
+  when: __carry_out_pushed.staged is not defined
 
 - name: "{{ carry_out_plan.round.then.title }}"
   ansible.builtin.include_tasks: "{{ __carry_out_later_part }}.yml"

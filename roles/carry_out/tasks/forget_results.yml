@@ -6,24 +6,22 @@
   ansible.builtin.set_fact:
     carry_out_blocked: []
     carry_out_canary: {}
-    carry_out_copy: {}
+    carry_out_copy: {backup: {}}
     carry_out_created: {}
     carry_out_inspected: []
     carry_out_page: {}
     carry_out_plan: {}
     carry_out_proof: {}
+    carry_out_record: {open_id: '', has_ended: false, problems: []}
     carry_out_reported: {}
     carry_out_stored: {}
-    carry_out_unrecorded: {}
     carry_out_written: {}
-    __carry_out_awaited: {}
-    __carry_out_findings: {}
+    __carry_out_clients: {}
+    __carry_out_findings: {by_step: {}, recorded: {warnings: [], untried: [], ttl: 0}}
     __carry_out_has_first_backup: false
     __carry_out_removed: {}
     __carry_out_restored: {}
-    __carry_out_run: "{{ carry_out_goal.run | default('') }}"
     __carry_out_served: {}
-    __carry_out_started: {}
-    __carry_out_trial_record: the run ended during the test, perhaps because a host was unreachable.
+    __carry_out_trial_failure: {recorded: '', reasons: []}
     __carry_out_wiped: {}
     __dsm_awaits_approval: false

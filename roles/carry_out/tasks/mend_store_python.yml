@@ -7,10 +7,10 @@
     tasks_from: python.yml
     rolespec_validate: false
     apply:
-      delegate_to: "{{ __carry_out_store_host }}"
+      delegate_to: "{{ __carry_out_settings.store_host }}"
   vars:
-    __backup_store_host: "{{ __carry_out_store }}"
-    backup_store_sources: "{{ __carry_out_sources }}"
+    __backup_store_host: "{{ __carry_out_settings.store }}"
+    backup_store_sources: "{{ __carry_out_settings.sources }}"
     # The next shipping run installs what the timers need.
     __backup_store_is_partial: true
 

@@ -11,11 +11,6 @@
     __carry_out_ask: "{{ carry_out_plan.ask }}"
     __carry_out_after: "{{ carry_out_plan.round.after }}"
 
-# This is not a separate round, because each level of includes slows Ansible down.
-- name: Check the prerequisites for later steps and update the plan
-  ansible.builtin.include_tasks: run_probes.yml
-  when: carry_out_plan.tries | length > 0
-
 - name: Continue with the new plan
   ansible.builtin.include_tasks: next_round.yml
   when:

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs the task file specified in __carry_out_site_step. The file reads dsm_step.
-- name: Save the start time of the site's tasks
-  ansible.builtin.set_fact:
-    __carry_out_tasks_began: "{{ now().timestamp() }}"
+# Runs the task file of __carry_out_site_step. The file reads dsm_step.
+- name: Note the start time of the site's tasks
+  kmsops.fortanix_dsm.site_timer:
+    is_running: true
 
 - name: Run the site's tasks
   block:
@@ -18,7 +18,7 @@
           become: "{{ lookup('kmsops.fortanix_dsm.delegate') | kmsops.fortanix_dsm._become(hostvars) }}"
           vars: {ansible_become: null}
           any_errors_fatal: false
-      loop: ["{{ __carry_out_site_step.tasks | kmsops.fortanix_dsm._find_task_file(__carry_out_inventories) }}"]
+      loop: ["{{ __carry_out_site_step.file }}"]
       loop_control:
         loop_var: __carry_out_task_file
 
@@ -26,5 +26,5 @@
       ansible.builtin.meta: flush_handlers
   always:
     - name: Add up the time spent in site tasks
-      ansible.builtin.set_fact:
-        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + now().timestamp() - __carry_out_tasks_began | float }}"
+      kmsops.fortanix_dsm.site_timer:
+        is_running: false

@@ -6,10 +6,10 @@
   kmsops.fortanix_dsm.lenient_command:
     argv: [sh, -c, ssh -V 2>&1]
     stdin: ''
-  delegate_to: "{{ __carry_out_sending_node }}"
-  loop: "{{ __carry_out_senders }}"
+  delegate_to: "{{ __carry_out_node }}"
+  loop: "{{ __carry_out_settings.senders }}"
   loop_control:
-    loop_var: __carry_out_sending_node
+    loop_var: __carry_out_node
   changed_when: false
   failed_when: false
   ignore_unreachable: true
@@ -20,20 +20,20 @@
 
 - name: Deliver a file as a restored cluster would, and remove it
   kmsops.fortanix_dsm.delivery_trial:
-    store: "{{ __carry_out_store_path }}"
+    store: "{{ __carry_out_settings.store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     drill: "{{ carry_out_reported.drill.id }}"
     # Do not fall back on this variable's default, because a failed login could lock production's account.
     scp: "{{ dsm_recovery_backup.scp | default({}, true) }}"
-    sources: "{{ __carry_out_recovery_sources }}"
+    sources: "{{ 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
     clients: "{{ __carry_out_sender_options.clients }}"
     ssh_versions: "{{ __carry_out_sender_options.ssh_versions }}"
-    key_file: "{{ __carry_out_store_key }}"
-    known_hosts: "{{ __carry_out_known_hosts }}"
-  delegate_to: "{{ __carry_out_store_host }}"
+    key_file: "{{ __carry_out_settings.store_key }}"
+    known_hosts: "{{ __carry_out_settings.known_hosts }}"
+  delegate_to: "{{ __carry_out_settings.store_host }}"
   vars:
-    ansible_python_interpreter: "{{ __carry_out_store_python }}"
-    __carry_out_sender_options: "{{ hostvars | kmsops.fortanix_dsm._read_sender_options(__carry_out_senders, __carry_out_ssh_versions.results) }}"
+    ansible_python_interpreter: "{{ __carry_out_settings.store_python }}"
+    __carry_out_sender_options: "{{ hostvars | kmsops.fortanix_dsm._read_sender_options(__carry_out_settings.senders, __carry_out_ssh_versions.results) }}"
   # This also covers a password that cannot be decrypted.
   ignore_errors: true  # noqa: ignore-errors
   register: __carry_out_delivery

@@ -27,8 +27,6 @@
   any_errors_fatal: false
   failed_when: false
   register: __dsm_appliance_read  # noqa: var-naming[no-role-prefix]
-  vars:
-    __dsm_node_options: true
 
 - name: Compare the findings with the assumptions
   kmsops.fortanix_dsm.appliance_report:

@@ -15,7 +15,7 @@
     rolespec_validate: false
   vars:
     preflight_confirm_required: "{{ not join_node_member }}"
-    __preflight_host_name: "{{ __join_node_name }}"
+    __preflight_host_name: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting(join_node_host) | default(join_node_host, true) | string }}"
     preflight_checks:
       - refuse: "{{ peer_query_member | length == 0 }}"
         code: PRODUCTION_SILENT

@@ -33,8 +33,6 @@
   check_mode: true
   changed_when: false
   register: __label_datacenters_checked
-  vars:
-    __dsm_node_options: true
 
 - name: Compute the plan
   kmsops.fortanix_dsm.label_plan:
@@ -70,8 +68,6 @@
     accept: "{{ __label_datacenters_planned.accept }}"
   delegate_to: "{{ peer_query_member }}"
   when: label_datacenters_plan.label | length > 0
-  vars:
-    __dsm_node_options: true
 
 - name: Move the databases to their data centres, one node at a time
   ansible.builtin.include_tasks:

@@ -11,8 +11,6 @@
     labels: "{{ {__label_datacenters_move.node: __label_datacenters_move.datacenter} }}"
     accept: "{{ __label_datacenters_planned.accept }}"
   delegate_to: "{{ peer_query_member }}"
-  vars:
-    __dsm_node_options: true
 
 # A loop on the command itself would continue after a failure. The items are positions, because arguments may be secrets.
 - name: Run the commands that move the database, until one fails

@@ -30,7 +30,7 @@
     ca_path: "{{ __recover_nodes_api_ca | default(omit, true) }}"
   delegate_to: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
   become: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
-  vars: {__dsm_node_options: true, ansible_become: null}
+  vars: {ansible_become: null}
   run_once: true
   failed_when: false
   when:
@@ -68,8 +68,6 @@
   loop_control:
     loop_var: __recover_nodes_node
   register: __recover_nodes_waits
-  vars:
-    __dsm_node_options: true
 
 - name: Find missing nodes and show the result
   kmsops.fortanix_dsm.rejoin_result:

@@ -18,7 +18,6 @@
   # Required with run_once. Otherwise an unreachable host ends the play.
   ignore_errors: true
   vars:
-    __dsm_node_options: true
     ansible_become: null
     __dsm_skip_if_silent: true
   register: __site_check_health
@@ -51,7 +50,6 @@
   any_errors_fatal: false
   ignore_errors: true
   vars:
-    __dsm_node_options: true
     __dsm_skip_if_silent: true
     ansible_ssh_timeout: 5
   register: __site_check_identities

@@ -39,12 +39,19 @@ def test_no_open_connection_confirms_the_rules(tmp_path: Path) -> None:
         "ansible_pipelining": True,
     }
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": ways, "vars": usual}}))
-    tasks = yaml.safe_load((ROOT / "roles/carry_out/tasks/isolate/isolate_by_firewall.yml").read_text())
+    tasks = yaml.safe_load((ROOT / "roles/carry_out/tasks/isolate/by_firewall.yml").read_text())
     (confirming,) = [task for task in tasks if task.get(MODULE, {}).get("state") == "confirmed"]
     play = {
         "hosts": "all",
         "gather_facts": False,
-        "vars": {"__carry_out_firewall": {"host": "{{ inventory_hostname }}", "is_empty": True}},
+        "vars": {
+            "__carry_out_firewall": {
+                "host": "{{ inventory_hostname }}",
+                "is_provisional": True,
+                "notes": {},
+                "reads_back": False,
+            }
+        },
         "tasks": [
             {"ansible.builtin.raw": "true"},
             confirming,

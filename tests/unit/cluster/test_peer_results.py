@@ -163,6 +163,10 @@ class Task:
 
     def __init__(self, args, delegate_to=None, async_val=0, check_mode=False):
         self.args, self.delegate_to, self.async_val, self.check_mode = args, delegate_to, async_val, check_mode
+        self.path = "/home/operator/play.yml:3"
+
+    def get_path(self):
+        return self.path
 
 
 @pytest.fixture
@@ -321,18 +325,20 @@ def test_a_module_gets_no_setting_that_its_task_does_not_pass(action):
 
 
 @pytest.mark.parametrize(("option", "variable"), module_action.MODULES["cluster_info"].node_options.items())
-def test_the_role_counts_before_the_node_and_the_node_before_module_defaults(action, option, variable):
-    def passed(of_role, of_node):
-        task_vars = {module_action.NODE_OPTIONS: of_role, "hostvars": {"n1": {variable: of_node}}}
-        _result, (call,) = action("cluster_info", Task({option: "default"}, delegate_to="n1"), {}, task_vars)
+def test_in_the_collection_s_tasks_the_node_counts_before_module_defaults(action, option, variable):
+    def passed(path, of_node):
+        task = Task({option: "default"}, delegate_to="n1")
+        task.path = path
+        _result, (call,) = action("cluster_info", task, {}, {"hostvars": {"n1": {variable: of_node}}})
         return call["module_args"][option]
 
-    assert passed({option: "role"}, "node") == "role"
-    assert passed({option: ""}, "node") == passed(True, "node") == "node"
-    assert passed(True, None) == "default"
+    of_role = f"{Path(module_action.__file__).parents[3]}/roles/join_node/tasks/join.yml:9"
+    assert passed(of_role, "node") == "node"
+    assert passed(of_role, None) == "default"
+    assert passed("/home/operator/redirect.yml:3", "node") == "default"
 
 
-OBSERVES = {module_action.TAKES_READ_BACK: True}
+OBSERVES = CallOptions(takes_read_back=True)
 
 
 def observe_node(action, task_vars=OBSERVES, **arguments):

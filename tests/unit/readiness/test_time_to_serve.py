@@ -14,7 +14,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.time_to_serve import RunTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.stopwatch import (
     Stopwatch,
-    sum_command_seconds,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 
@@ -110,28 +109,33 @@ def test_the_page_has_the_shares_and_says_where_the_copy_counts(record: Record) 
 
 
 def test_the_stopwatch_counts_what_was_waited_for_since_the_run_began(tmp_path: Path) -> None:
-    moments = iter([5, 20, 30, 35, 41, 43, 50])
+    moments = iter([5, 20, 30, 35, 41, 43, 44, 45, 47, 47, 50])
     stopwatch = Stopwatch(str(tmp_path / "notes"), lambda: next(moments))
     stopwatch.note_vendor(4)
     stopwatch.note_vendor(8)
     for task in ("read", "read", "read", "connect"):
         stopwatch.note_attempt(task)
-    assert stopwatch.since(10, command_seconds=2) == {"id": "10.000", "seconds": 40, "vendor": 8, "site": 13}
+    stopwatch.note_site_command({"delta": "0:00:02"})
+    stopwatch.note_site_tasks(is_running=True)
+    stopwatch.note_site_tasks(is_running=False)
+    assert stopwatch.since(10) == {"id": "10.000", "seconds": 40, "vendor": 8, "site": 15}
 
 
 def test_a_stopwatch_that_cannot_write_stops_nothing(tmp_path: Path) -> None:
     stopwatch = Stopwatch(str(tmp_path / "missing" / "notes"), lambda: 50)
     stopwatch.note_vendor(4)
-    assert stopwatch.since(10, command_seconds=0)["vendor"] == 0
+    assert stopwatch.since(10)["vendor"] == 0
 
 
 @pytest.mark.parametrize(
     ("result", "seconds"),
     [
         ({"delta": "1:02:03.500000"}, 3723.5),
-        ({"results": [{"delta": "0:00:01.5"}, {"delta": None}, {"skipped": True}, {"delta": "0:00:02"}]}, 3.5),
+        ({"delta": None}, 0),
         ({"unreachable": True}, 0),
     ],
 )
-def test_commands_count_for_as_long_as_they_ran(result: Record, seconds: float) -> None:
-    assert sum_command_seconds(result) == seconds
+def test_commands_count_for_as_long_as_they_ran(tmp_path: Path, result: Record, seconds: float) -> None:
+    stopwatch = Stopwatch(str(tmp_path / "notes"), lambda: 50)
+    stopwatch.note_site_command(result)
+    assert stopwatch.since(10)["site"] == seconds

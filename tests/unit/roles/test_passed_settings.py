@@ -23,16 +23,16 @@ def test_a_task_on_a_node_passes_the_settings_of_that_node(module: str) -> None:
     for task in tasks_of(module):
         options = task[f"{COLLECTION}.{module}"]
         writes_no_rules = module == "node_firewall" and options["state"] != "present"
-        filled_in = MODULES[module].node_options if task.get("vars", {}).get("__dsm_node_options") else ()
-        assert writes_no_rules or needed <= {*(options or ()), *filled_in}, task["name"]
+        assert writes_no_rules or needed <= {*(options or ()), *MODULES[module].node_options}, task["name"]
 
 
 def test_no_argument_of_a_task_is_mistaken_for_a_module_default() -> None:
+    """The node's variable would override it. That is intended for the address of a member that was found."""
     for module, handling in MODULES.items():
         for task in tasks_of(module):
-            if of_role := task.get("vars", {}).get("__dsm_node_options"):
-                assert set(handling.node_options).isdisjoint(task[f"{COLLECTION}.{module}"] or ()), task["name"]
-                assert of_role is True or set(of_role) <= set(handling.node_options), task["name"]
+            passed = set(task[f"{COLLECTION}.{module}"] or ()) - {"api_address"}
+            has_no_variables = task["name"].endswith("that are not in the inventory")
+            assert has_no_variables or passed.isdisjoint(handling.node_options), task["name"]
 
 
 def test_a_report_that_may_be_missing_is_skipped_and_no_other() -> None:

@@ -30,7 +30,7 @@ def test_a_failure_survives_several_rescues() -> None:
 
 def test_a_cause_and_its_fix_can_be_quoted_separately() -> None:
     assert failed_commands.describe_cause(FAILED) == "TIMED_OUT: the join is slow"
-    assert failed_commands.list_fixes(FAILED) == [LOOK.as_dict()]
+    assert failed_commands.list_fixes(FAILED) == [LOOK]
     assert failed_commands.list_fixes(FAILED, {"no_log": True}) == []
     assert failed_commands.list_fixes({"msg": "foreign", "remedy": "planted"}) == []
 

@@ -12,6 +12,7 @@ import pytest
 from model.story import COMMANDS, tell
 from model.world import beginning
 from playbook_site import ROOT
+from step_files import list_included_files
 
 ROLES = ROOT / "roles"
 RESTORED = ("prepare d1", "power lost at A", "fail_over d1")
@@ -80,7 +81,8 @@ def test_each_step_calls_its_module_from_its_file(role: str) -> None:
         file, _, other_role = row.file.partition(", then role ")
         if runner == "carry_out" and not row.step.startswith("("):
             assert file == f"steps/{row.step}.yml"
-        text = read_with_includes(tasks / file, tasks)
+        files = list_included_files(tasks / file) if runner == "carry_out" else [tasks / file]
+        text = "".join(read_with_includes(path, tasks) for path in files)
         if other_role:
             assert f"name: kmsops.fortanix_dsm.{other_role}\n" in text, row
             text = read_with_includes(ROLES / other_role / "tasks" / "main.yml", ROLES / other_role / "tasks")

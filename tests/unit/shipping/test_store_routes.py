@@ -55,7 +55,7 @@ def test_the_operators_choice_replaces_all_others() -> None:
 
 
 def scan(address: str, stdout: str = "", rc: int = 0) -> dict[str, Any]:
-    return {"__dsm_route": {"address": address, "port": 22}, "stdout": stdout, "rc": rc}
+    return {store_routes.ROUTE: {"address": address, "port": 22}, "stdout": stdout, "rc": rc}
 
 
 SILENT = scan(OWN, rc=1)
@@ -65,8 +65,9 @@ RIGHT = scan(PUBLIC, f"# {PUBLIC}:22 SSH-2.0-OpenSSH_10.0\n{PUBLIC} ssh-rsa RSA"
 
 @pytest.mark.parametrize(("scans", "address"), [([SILENT, OTHER, RIGHT], PUBLIC), ([SILENT, OTHER], OWN)])
 def test_the_route_with_the_nodes_host_key_is_chosen(scans: list[dict[str, Any]], address: str) -> None:
-    possible = [one["__dsm_route"] for one in scans]
-    assert store_routes.choose_store_route(possible, {"results": scans}, KEYS)["address"] == address
+    possible = [one[store_routes.ROUTE] for one in scans]
+    chosen = store_routes.choose_store_route(possible, lambda route: scans[possible.index(route)], KEYS)
+    assert chosen["address"] == address
 
 
 @pytest.mark.parametrize(

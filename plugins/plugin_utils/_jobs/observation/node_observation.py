@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ..._action.job_action import JobResult
-from ..._action.job_task import JobTask, omit_unset
+from ..._action.job_task import JobTask, as_value, omit_unset
 from ..._action.module_call import CallOptions
 from ..._action.read_back import OBSERVATION_OPTIONS, OBSERVATION_TIMEOUT
 
@@ -34,3 +34,9 @@ def observe_node(task: JobTask, options: NodeOptions) -> JobResult:
     report = task.query("cluster_info", {"timeout": OBSERVATION_TIMEOUT, **omit_unset(**of_node)}, call)
     # The summary's commands prefer the DR node that has a restored cluster.
     return JobResult({"marker": report.get("marker")})
+
+
+def recall_node_report(task: JobTask) -> JobResult:
+    """Return the result of ``cluster_info`` from the observation that has just ended."""
+    call = CallOptions(node_options={}, skips_if_silent=True, reuse_seconds=60)
+    return JobResult(as_value(task.query("cluster_info", {}, call)))

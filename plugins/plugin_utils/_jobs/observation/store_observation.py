@@ -30,6 +30,11 @@ class StoreOptions:
     admits_clients: bool = False
 
 
+@dataclass(frozen=True)
+class OtherStoreOptions:
+    cluster_id: str = ""
+
+
 def observe_store(task: JobTask, options: StoreOptions) -> JobResult:
     path = task.setting("dsm_store_path", task.target)
     log = _read_event_log(task, path, options)
@@ -38,6 +43,17 @@ def observe_store(task: JobTask, options: StoreOptions) -> JobResult:
     delivered = _list_deliveries(task, path, cluster, options.sources) if cluster and options.lists_deliveries else {}
     results = {"ledger": log, "catalogue": catalogue, "delivered": delivered}
     return JobResult({name: as_value(result) if result else {} for name, result in results.items()})
+
+
+def observe_other_store(task: JobTask, options: OtherStoreOptions) -> JobResult:
+    """List the backups in the store that the run does not use. The plan reports a store that cannot be read."""
+
+    def build_arguments() -> Result:
+        path = task.setting("dsm_store_path", task.target)
+        return {"store": path, "brief": True, **omit_unset(cluster_id=options.cluster_id)}
+
+    task.try_query("backup_info", build_arguments, CallOptions(lists_for_plans=True))
+    return JobResult()
 
 
 def _read_event_log(task: JobTask, path: str, options: StoreOptions) -> Result:

@@ -36,6 +36,8 @@ class NextObservation(t.TypedDict):
     store: bool
     #: Whether the store also checks the delivery hosts for backups, which means waiting for unreachable hosts.
     deliveries: bool
+    #: Whether the step is a restore, whose event already returns the store's contents
+    follows_restore: bool
 
 
 def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObservation:
@@ -69,6 +71,7 @@ def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObse
         or any(step.kind.observe_before is ObservationScope.NODES_AND_CLIENTS for step in about),
         store=steps[0].kind.changes_backups or creates_next,
         deliveries=deliveries_matter,
+        follows_restore=steps[0].kind is RESTORE,
     )
 
 

@@ -17,10 +17,12 @@ from ..steps.host_steps import ISOLATE, RESET
 from ..steps.recovery_steps import CHECK_KEYS, RESTORE
 from ..steps.store_steps import BACK_UP, SHIP, VERIFY
 from . import next_observation
+from .restore_facts import find_catalogue_entry
 from .run_facts import ObservedRun
-from .task_arguments import build_task_arguments
 
 Data = dict[str, t.Any]
+BEGIN_RECORD = "record/begin_record"
+COPY_BACKUP = "copy_backup"
 
 
 class TaskFiles(t.TypedDict):
@@ -32,12 +34,14 @@ class TaskFiles(t.TypedDict):
 
 
 class TaskRound(TaskFiles):
-    """The ``round`` result of the ``plan`` module."""
+    """The task files that run between two plans."""
 
     #: The files that ``copy_backup.yml`` includes after the copy
     then: TaskFiles
     #: The ``after`` option for the plan that ends the round
     after: Data
+    #: The reasons that ``refuse.yml`` reports
+    refusals: list[Data]
 
 
 _NOTHING = TaskFiles(title="", files=[])
@@ -90,24 +94,39 @@ class StepPosition(t.NamedTuple):
 
 
 def plan_next_round(
-    run: ObservedRun, planned: Plan, chores: PendingChores, after: AfterOptions, last: StepPosition
+    run: ObservedRun,
+    planned: Plan,
+    chores: PendingChores,
+    after: AfterOptions,
+    last: StepPosition,
+    refusals: list[Data],
 ) -> TaskRound:
     """Return the next round of tasks.
 
     Probes take priority, followed by a refusal, the first step and any remaining housekeeping.
+
+    :param refusals: the plan's refusals as plain data
     """
     if tries := [f"probe/try_{name}" for name in next_observation.list_due_probes(run, planned)]:
-        return TaskRound(
-            title=("Check the prerequisites for later steps"), files=[*tries, "plan"], then=_NOTHING, after=after.tries
-        )
+        return _build_round("Check the prerequisites for later steps", [*tries, "plan"], after.tries)
     first = _list_chore_files(chores) if run.goal.done else _list_record_files(run, planned)
     if chores.clients_have_come:
         first = ["record/record_clients_served", *first]
     if planned.refusals:
-        return TaskRound(title="Stop before the next step", files=[*first, "refuse"], then=_NOTHING, after={})
+        return stop_round(first, refusals)
     if planned.steps:
         return _plan_step_round(run, planned, first, after, last)
-    return TaskRound(title="Finish", files=[*first, "plan"] if first else [], then=_NOTHING, after=after.chores)
+    return _build_round("Finish", [*first, "plan"] if first else [], after.chores)
+
+
+def stop_round(first: list[str], refusals: list[Data]) -> TaskRound:
+    """Return the round that ends a run with a refusal, after these files."""
+    files = [*first, "refuse"]
+    return TaskRound(title="Stop before the next step", files=files, then=_NOTHING, after={}, refusals=refusals)
+
+
+def _build_round(title: str, files: list[str], after: Data, then: TaskFiles = _NOTHING) -> TaskRound:
+    return TaskRound(title=title, files=files, then=then, after=after, refusals=[])
 
 
 def _plan_step_round(
@@ -130,12 +149,12 @@ def _plan_step_round(
         summaries = [joint.summary(run.site) for joint in list_joint_steps(planned.steps, run.site)]
         end = position.last_of(len(summaries))._replace(expected=_identify_first_step(planned.steps[len(summaries) :]))
         after_step = {**after.step, "position": list(end), "copied": copied}
-        return TaskRound(title=position.title(*summaries), files=[*first, *files], then=_NOTHING, after=after_step)
+        return _build_round(position.title(*summaries), [*first, *files], after_step)
     position = last.following(len(planned.steps) + 1)
     second = position.following(len(planned.steps))
-    return TaskRound(
+    return _build_round(
         title=position.title(copy.summary),
-        files=[*first, "copy_backup"],
+        files=[*first, COPY_BACKUP],
         then=TaskFiles(title=second.title(step.summary(run.site)), files=files),
         after={**after.step, "position": list(second), "copied": _read_backup_id(run, copy)},
     )
@@ -171,7 +190,7 @@ def _find_pending_copy(run: ObservedRun, planned: Plan, copied: str) -> BackupCo
 
 
 def _read_backup_id(run: ObservedRun, copy: BackupCopyStep) -> str:
-    return str(build_task_arguments(run, copy.restore)["backup"]["id"])
+    return str(find_catalogue_entry(run, copy.restore)["id"])
 
 
 def recovery_serves_clients(run: ObservedRun, planned: Plan) -> bool:
@@ -197,7 +216,7 @@ def _list_record_files(run: ObservedRun, planned: Plan) -> list[str]:
     kinds = {step.kind for step in planned.steps}
     cleans_up = run.goal.kind == "rehearse" and not run.goal.keep_cluster
     is_due = {
-        "record/begin_or_end_report": bool(kinds & {RESTORE, CHECK_KEYS}) and not cleans_up,
+        BEGIN_RECORD: bool(kinds & {RESTORE, CHECK_KEYS}) and not cleans_up,
         "record/note_requested_backup": RESTORE in kinds and bool(run.host()["requested"]),
     }
     return [file for file, due in is_due.items() if due]

@@ -3,16 +3,13 @@
 ---
 # Supplies the site's state and next step to the summary. Nothing here can fail a run.
 - name: Query the site again
-  ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
-  loop: [observe/ask_hosts, observe/ask_api, observe/ask_store]
-  loop_control:
-    loop_var: __carry_out_part
+  ansible.builtin.import_tasks: ask_all.yml
   vars:
-    __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", spoken_for: {}, reuse: "{{ 0 if __carry_out_has_changed | default(false) else 60 }}"}
+    __carry_out_ask: {reuse: "{{ 0 if __carry_out_has_changed | default(false) else 60 }}"}
 
 - name: Determine the state of the site and the next step
   kmsops.fortanix_dsm.site_outlook:
-    store: "{{ __carry_out_store }}"
+    store: "{{ __carry_out_settings.store }}"
     failed_goal: "{{ carry_out_goal.goal | default('') }}"
     has_changed: "{{ __carry_out_has_changed | default(false) }}"
     wrote_inventory: "{{ __carry_out_wrote_inventory | default(false) }}"

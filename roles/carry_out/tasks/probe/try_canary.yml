@@ -3,16 +3,13 @@
 ---
 - name: Check that the canary can be written in production
   kmsops.fortanix_dsm.canary:
-    endpoint:
-      address: "{{ carry_out_plan.production.address }}"
-      host: "{{ __carry_out_service_name | default(omit, true) }}"
-      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port }}"
-    ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ __carry_out_api_key }}"
-    name: "{{ __carry_out_canary_name }}"
+    endpoint: "{{ carry_out_plan.probes.canary.endpoint }}"
+    ca_path: "{{ __carry_out_settings.api_ca }}"
+    api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting }}"
+    name: "{{ 'dsm_canary_name' | kmsops.fortanix_dsm._setting }}"
     state: written
-  delegate_to: "{{ __carry_out_api_host }}"
-  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ __carry_out_settings.api_host }}"
+  become: "{{ __carry_out_settings.api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   check_mode: true
   changed_when: false

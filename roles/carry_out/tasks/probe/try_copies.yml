@@ -3,6 +3,5 @@
 ---
 - name: Find the nodes that hold replicas
   kmsops.fortanix_dsm.cluster_copies:
-  delegate_to: "{{ carry_out_plan.around.copies_member }}"
+  delegate_to: "{{ carry_out_plan.probes.copies.member }}"
   failed_when: false
-  vars: {__dsm_node_options: true}

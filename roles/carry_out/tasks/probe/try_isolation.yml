@@ -2,17 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Check that the hosts are isolated from production
-  kmsops.fortanix_dsm.health_info:
-    endpoints: "{{ carry_out_plan.next.probed }}"
-    timeout: 3
-  delegate_to: "{{ __carry_out_member }}"
-  loop: "{{ [carry_out_plan.next.host] + carry_out_plan.next.others }}"
+  kmsops.fortanix_dsm.isolation_probe:
+    endpoints: "{{ carry_out_plan.probes.isolation.production }}"
+  delegate_to: "{{ __carry_out_node }}"
+  loop: "{{ carry_out_plan.probes.isolation.hosts }}"
   loop_control:
-    loop_var: __carry_out_member
-  when: carry_out_plan.next.probed | length > 0
-  failed_when: false
-  ignore_unreachable: true
-  any_errors_fatal: false
-  vars:
-    __dsm_node_options: true
-    __dsm_probes_isolation: true
+    loop_var: __carry_out_node

@@ -6,10 +6,9 @@
     name: kmsops.fortanix_dsm.join_node
     tasks_from: check.yml
   vars:
-    __carry_out_step: "{{ carry_out_plan.joins }}"
-    join_node_host: "{{ __carry_out_step.host }}"
-    join_node_member: "{{ __carry_out_step.member }}"
-    join_node_peer: "{{ __carry_out_step.peer }}"
-    join_node_members: "{{ __carry_out_step.nodes }}"
-    join_node_version: "{{ __carry_out_step.version }}"
-    join_node_guest: "{{ __carry_out_step.name == 'join_as_guest' }}"
+    join_node_host: "{{ carry_out_plan.probes.join.host }}"
+    join_node_member: "{{ carry_out_plan.probes.join.member }}"
+    join_node_peer: "{{ carry_out_plan.probes.join.peer }}"
+    join_node_members: "{{ carry_out_plan.probes.join.members }}"
+    join_node_version: "{{ carry_out_plan.probes.join.version }}"
+    join_node_guest: "{{ carry_out_plan.probes.join.is_guest }}"

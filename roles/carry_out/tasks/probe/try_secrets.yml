@@ -6,14 +6,13 @@
   kmsops.fortanix_dsm.restore:
     candidates: []
     steps: "{{ 'dsm_restore_steps' | kmsops.fortanix_dsm._setting }}"
-    confirm: "{{ carry_out_plan.restores.node }}"
+    confirm: "{{ carry_out_plan.probes.secrets.node }}"
     host_role: dr
     isolation: {production_endpoints: []}
-    secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
-    secrets_content: "{{ __carry_out_secrets | string }}"
-    accept: "{{ carry_out_accept }}"
-    expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    secrets_path: "{{ carry_out_plan.probes.secrets.secrets_path }}"
+    secrets_content: "{{ 'dsm_secrets_content' | kmsops.fortanix_dsm._setting | string }}"
+    accept: "{{ __carry_out_settings.accept }}"
+    expected_serial: "{{ carry_out_plan.probes.secrets.serial }}"
   check_mode: true
   changed_when: false
   failed_when: false
-  vars: {__dsm_node_options: true}

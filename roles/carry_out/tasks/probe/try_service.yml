@@ -4,16 +4,13 @@
 # The old production cluster and a restored cluster have the same canary keys. Only a new value shows which one clients reach.
 - name: Write a new canary value on the host
   kmsops.fortanix_dsm.canary:
-    endpoint:
-      address: "{{ carry_out_plan.around.canary_address }}"
-      host: "{{ __carry_out_service_name }}"
-      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port }}"
-    ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ __carry_out_api_key }}"
-    name: "{{ __carry_out_canary_name }}"
+    endpoint: "{{ carry_out_plan.probes.service.endpoint }}"
+    ca_path: "{{ __carry_out_settings.api_ca }}"
+    api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting }}"
+    name: "{{ 'dsm_canary_name' | kmsops.fortanix_dsm._setting }}"
     state: written
-  delegate_to: "{{ __carry_out_api_host }}"
-  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ __carry_out_settings.api_host }}"
+  become: "{{ __carry_out_settings.api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   check_mode: false
   changed_when: false
@@ -22,14 +19,14 @@
 
 - name: Read the canary as clients do
   kmsops.fortanix_dsm.canary:
-    endpoint: "{{ __carry_out_service }}"
-    ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ __carry_out_api_key }}"
-    name: "{{ __carry_out_canary_name }}"
+    endpoint: "{{ carry_out_plan.probes.service.service }}"
+    ca_path: "{{ __carry_out_settings.api_ca }}"
+    api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting }}"
+    name: "{{ 'dsm_canary_name' | kmsops.fortanix_dsm._setting }}"
     state: proved
-    timeout: "{{ carry_out_plan.around.service_was_silent | ternary(3, omit) }}"
-  delegate_to: "{{ __carry_out_api_host }}"
-  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+    timeout: "{{ carry_out_plan.probes.service.timeout | default(omit, true) }}"
+  delegate_to: "{{ __carry_out_settings.api_host }}"
+  become: "{{ __carry_out_settings.api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   check_mode: false
   failed_when: false

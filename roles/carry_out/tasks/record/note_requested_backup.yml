@@ -7,5 +7,5 @@
     notes:
       requested: "{{ carry_out_plan.host.requested }}"
       requested.json:
-        by: "{{ 'dsm_accepted_by' | kmsops.fortanix_dsm._setting | default(__carry_out_operator, true) | string }}"
+        by: "{{ 'dsm_accepted_by' | kmsops.fortanix_dsm._setting | default(__carry_out_settings.operator, true) | string }}"
         at: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"

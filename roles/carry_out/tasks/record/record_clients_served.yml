@@ -4,19 +4,19 @@
 # Ends the recovery record once a plan has found that clients use the restored cluster. Failures here never stop the run.
 - name: Record the time until clients were served
   kmsops.fortanix_dsm.drill:
-    store: "{{ __carry_out_store_path }}"
+    store: "{{ __carry_out_settings.store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-    id: "{{ __carry_out_recovery }}"
+    id: "{{ carry_out_plan.record.recovery_id }}"
     state: served
-    disaster_at: "{{ carry_out_plan.around.disaster_at }}"
+    disaster_at: "{{ carry_out_plan.record.disaster_at }}"
     # If this run has not completed any steps, an earlier run redirected the clients.
-    run: "{{ __carry_out_time_to_serve | default(__carry_out_run_time, true) if carry_out_plan.done | length > 0 else omit }}"
-    proved: "{{ ['clients reach the recovery'] if carry_out_plan.around.clients_were_seen else [] }}"
-  delegate_to: "{{ __carry_out_store_host }}"
+    run: "{{ __carry_out_clients.run_time | default(__carry_out_settings.began | kmsops.fortanix_dsm._measure_run_time) if carry_out_plan.done | length > 0 else omit }}"
+    proved: "{{ carry_out_plan.record.proved }}"
+  delegate_to: "{{ __carry_out_settings.store_host }}"
   failed_when: false
   ignore_unreachable: true
   any_errors_fatal: false
-  when: __carry_out_has_record
+  when: carry_out_plan.record.recovery_id | length > 0
   register: __carry_out_served
 
 - name: Report the time until clients were served
@@ -36,6 +36,7 @@
       when: awx_workflow_job_id is defined or tower_workflow_job_id is defined
 
     - name: Write the recovery report
-      ansible.builtin.import_tasks: write_report_page.yml
+      ansible.builtin.include_tasks: record/write_report_page.yml
+      when: __carry_out_settings.report_directory | length > 0
       vars:
         __carry_out_document: "{{ __carry_out_served.drill }}"

@@ -4,14 +4,14 @@
 # A later run adds its own duration and ends the record.
 - name: Record the duration of this recovery run
   kmsops.fortanix_dsm.drill:
-    store: "{{ __carry_out_store_path }}"
+    store: "{{ __carry_out_settings.store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-    id: "{{ __carry_out_recovery }}"
+    id: "{{ carry_out_plan.record.recovery_id }}"
     state: timed
-    disaster_at: "{{ carry_out_plan.around.disaster_at }}"
-    run: "{{ __carry_out_run_time }}"
-  delegate_to: "{{ __carry_out_store_host }}"
+    disaster_at: "{{ carry_out_plan.record.disaster_at }}"
+    run: "{{ carry_out_plan.record.timed_since | kmsops.fortanix_dsm._measure_run_time }}"
+  delegate_to: "{{ __carry_out_settings.store_host }}"
   failed_when: false
   ignore_unreachable: true
   any_errors_fatal: false
-  when: __carry_out_has_record
+  when: carry_out_plan.record.recovery_id | default('') | length > 0

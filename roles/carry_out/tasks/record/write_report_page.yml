@@ -3,31 +3,31 @@
 ---
 # Writes the HTML report for __carry_out_document. A recovery continues even if this fails.
 - name: Write the rehearsal or recovery report  # noqa: ignore-errors
-  when: __carry_out_report_directory | length > 0
-  delegate_to: "{{ carry_out_report_host }}"
-  become: "{{ carry_out_report_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  when: __carry_out_settings.report_directory | length > 0
+  delegate_to: "{{ __carry_out_settings.report_host }}"
+  become: "{{ __carry_out_settings.report_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
-  ignore_errors: "{{ not __carry_out_rehearses }}"
-  ignore_unreachable: "{{ not __carry_out_rehearses }}"
+  ignore_errors: "{{ not __carry_out_settings.is_rehearsal }}"
+  ignore_unreachable: "{{ not __carry_out_settings.is_rehearsal }}"
   any_errors_fatal: false
   block:
     - name: Create the report directory
       ansible.builtin.file:
-        path: "{{ __carry_out_report_directory }}"
+        path: "{{ __carry_out_settings.report_directory }}"
         state: directory
         mode: '0755'
 
     - name: Write the report
       kmsops.fortanix_dsm.report_page:
         document: "{{ __carry_out_document }}"
-        path: "{{ __carry_out_report_directory }}/{{ __carry_out_document.id }}.html"
+        path: "{{ __carry_out_settings.report_directory }}/{{ __carry_out_document.id }}.html"
         # The playbook signs the report at the end of the run.
         log: {signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"}
       register: carry_out_page
 
 - name: Warn that the report could not be written
   kmsops.fortanix_dsm.show:
-    warning: "The report could not be written to {{ __carry_out_report_directory }} on {{ carry_out_report_host }}. The run is recorded in the store."
+    warning: "The report could not be written to {{ __carry_out_settings.report_directory }} on {{ __carry_out_settings.report_host }}. The run is recorded in the store."
   no_log: false
   when:
     - carry_out_page is not skipped

@@ -1,18 +1,17 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# __carry_out_step is a DeriveConfigTasks.
 - name: Read config.yaml
   ansible.builtin.slurp:
-    src: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
+    src: "{{ __carry_out_step.source_path }}"
   delegate_to: "{{ __carry_out_step.source }}"
-  vars:
-    __carry_out_node: "{{ __carry_out_step.source }}"
   no_log: true
   register: __carry_out_config
 
 - name: Create the directory for the recovery config.yaml
   ansible.builtin.file:
-    path: "{{ __carry_out_step.path | dirname }}"
+    path: "{{ __carry_out_step.directory }}"
     state: directory
     mode: '0700'
   delegate_to: "{{ __carry_out_step.host }}"

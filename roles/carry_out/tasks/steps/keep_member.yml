@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# __carry_out_step is a NewMemberTasks.
 - name: Label the node as a permanent member
   kmsops.fortanix_dsm.generation_label:
     adopted: ["{{ __carry_out_step.node }}"]
   delegate_to: "{{ __carry_out_step.member }}"
-  vars: {__dsm_node_options: true}
 
 - name: Record the member
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
-    __carry_out_event: {kind: expanded}
+    __carry_out_event: "{{ __carry_out_step.event }}"

@@ -1,10 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# __carry_out_step is a NoteClientsTasks.
 - name: Record on the host that clients have been redirected
   kmsops.fortanix_dsm.node_notes:
-    notes:
-      opened.json: {schema: 1, service_name: "{{ __carry_out_service_name }}"}
-      asked-to-redirect: null
+    notes: "{{ __carry_out_step.notes }}"
   delegate_to: "{{ __carry_out_step.host }}"
   vars: {__dsm_reads_back: true}

@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# __carry_out_step is a RepairTasks.
 - name: Run a full database repair (at most 4 h)
   kmsops.fortanix_dsm.cluster_copies:
     repair: true
@@ -10,7 +11,6 @@
   failed_when:
     - __carry_out_replicated is failed
     - not __carry_out_step.may_fail
-  vars: {__dsm_node_options: true}
 
 - name: Report a failure that must not delay client redirection
   kmsops.fortanix_dsm.show:

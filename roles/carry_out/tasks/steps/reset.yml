@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# __carry_out_step is a ResetTasks.
 - name: Record the phase
   ansible.builtin.import_tasks: ../record/record_phase.yml
   vars:
@@ -9,7 +10,7 @@
 - name: Record that the recovery is abandoned
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
-    __carry_out_event: "{{ __carry_out_step.before }}"
+    __carry_out_event: "{{ __carry_out_step.cancellation }}"
 
 - name: Wipe the host (at most 15 min)
   kmsops.fortanix_dsm.cluster_reset:
@@ -17,15 +18,14 @@
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
     timeout: 900
-    keep_days: "{{ 'dsm_keep_wiped_days' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
-    accept: "{{ __carry_out_accept_in_step }}"
-    expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
+    keep_days: "{{ __carry_out_step.keep_days }}"
+    accept: "{{ __carry_out_step.accept }}"
+    expected_serial: "{{ __carry_out_step.serial }}"
   delegate_to: "{{ __carry_out_step.host }}"
   register: __carry_out_wiped
   until: "'OPERATION_CONFLICT' not in __carry_out_wiped.reasons | default([]) | map(attribute='code')"
   retries: 60
   delay: 10
-  vars: {__dsm_node_options: true}
 
 - name: Stop the failover if someone else has wiped its recovery first
   kmsops.fortanix_dsm.refuse:
@@ -37,17 +37,17 @@
   no_log: false
   when:
     - __carry_out_wiped.because is none
-    - __carry_out_step.cluster == carry_out_plan.progress.recovery
+    - __carry_out_step.is_own_recovery
 
 - name: Record that the host is empty
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
-    __carry_out_event: "{{ __carry_out_step.after }}"
+    __carry_out_event: "{{ __carry_out_step.event }}"
 
 # Ansible prints a warning when asked to search a directory that does not exist.
 - name: Look for the staging directory
   ansible.builtin.stat:
-    path: "{{ carry_out_staging }}"
+    path: "{{ __carry_out_settings.staging }}"
     get_checksum: false
     get_attributes: false
     get_mime: false
@@ -56,7 +56,7 @@
 
 - name: Find backups that were copied to the host
   ansible.builtin.find:
-    paths: "{{ carry_out_staging }}"
+    paths: "{{ __carry_out_settings.staging }}"
     patterns: "{{ __carry_out_step.spare_backups }}"
     use_regex: true
     file_type: any

@@ -1,12 +1,14 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# __carry_out_step is a ShipTasks.
 - name: Pull, store and verify new backups
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.backup_ship
+    rolespec_validate: false
   vars:
-    backup_ship_members: "{{ carry_out_plan.production.hosts }}"
-    backup_ship_store: "{{ __carry_out_store }}"
-    backup_ship_sources: "{{ __carry_out_sources }}"
+    backup_ship_members: "{{ __carry_out_step.members }}"
+    backup_ship_store: "{{ __carry_out_settings.store }}"
+    backup_ship_sources: "{{ __carry_out_settings.sources }}"
     __backup_ship_now: false
     __backup_ship_around: "{{ carry_out_plan.around }}"

@@ -1,0 +1,26 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: vacancy_check
+short_description: (Private) Check that a host has no cluster
+version_added: 0.9.0
+description:
+  - Fails if a cluster has appeared on a host that is about to be isolated.
+  - Runs on the controller, and may run modules that only read on the task's host.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Check that a host has no cluster
+  kmsops.fortanix_dsm.vacancy_check:
+"""
+
+RETURN = r"""
+"""
