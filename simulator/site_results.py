@@ -41,6 +41,12 @@ class Played(NamedTuple):
         """What the run printed last, line by line."""
         return self.output.partition("\nSUMMARY ")[2].splitlines()[1:]
 
+    @property
+    def role_summaries(self) -> list[tuple[str, str]]:
+        """Each summary of a role in a site's own playbook: "ROLE on HOST", and the text on one line."""
+        found = re.findall(r"(?ms)^ROLE SUMMARY \[(.+?)\] \*+\n(.*?)^ok: ", self.output)
+        return [(call, " ".join(text.split())) for call, text in found]
+
     def entries(self, label: str) -> list[str]:
         """The text after each occurrence of a label in the summary, such as each "Warning", on one line each."""
         text = "\n".join(self.summary_lines)

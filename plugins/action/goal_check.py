@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils._base.output.playbook_commands import build_rerun
 from ..module_utils._base.problems import Fix, Problem, Way
 from ..modules import goal_check
-from ..plugin_utils._action import call_registry
+from ..plugin_utils._action import call_notes, call_registry
 from ..plugin_utils._common.reason_wording import build_refusal_result
 
 
@@ -45,4 +45,6 @@ class ActionModule(ActionBase):
                 call_registry.withdraw_permission(host)
         if not reasons:
             return result
-        return {**result, "failed": True, **build_refusal_result(reasons, is_refusal=False)}
+        failure = build_refusal_result(reasons, is_refusal=False)
+        call_notes.note_failure(self._task, task_vars or {}, failure)
+        return {**result, "failed": True, **failure}

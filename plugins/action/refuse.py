@@ -11,7 +11,7 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ..modules import refuse
-from ..plugin_utils._action import call_registry
+from ..plugin_utils._action import call_notes, call_registry
 from ..plugin_utils._common.reason_wording import build_refusal_result
 
 
@@ -38,4 +38,5 @@ class ActionModule(ActionBase):
         refused = build_result(self._task.args)
         if refused["reasons"]:
             call_registry.withdraw_permission_of_task(self._task, known)
+            call_notes.note_failure(self._task, known, refused)
         return {**result, "changed": False, "failed": bool(refused["reasons"]), **refused}

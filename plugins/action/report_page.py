@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..plugin_utils._action import call_notes
 from ..plugin_utils._action.module_action import ModuleAction
 from ..plugin_utils._action.module_call import ModuleCall
 from ..plugin_utils._report.page import write_report_page
@@ -15,7 +16,11 @@ from ..plugin_utils._report.page import write_report_page
 
 class PageCall(ModuleCall):
     def _call(self, **_unused: t.Any) -> dict[str, t.Any]:
-        return write_report_page(self._arguments, read=self._read_report, write=super()._call)
+        result = write_report_page(self._arguments, read=self._read_report, write=super()._call)
+        if "page" in result and not result.get("failed") and not self._is_preview:
+            place = "" if self._task.target == "localhost" else f" on {self._task.target}"
+            call_notes.note_page(self._task.variables, f"{result['page']}{place}")
+        return result
 
     def _read_report(self, **more: t.Any) -> dict[str, t.Any]:
         """Run the module and wait for it, even if the task is asynchronous."""

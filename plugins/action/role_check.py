@@ -16,11 +16,12 @@ from ..filter import dsm
 from ..module_utils._base.problems import Problem
 from ..module_utils._base.reasons import parse_accepted_codes
 from ..modules import role_check
-from ..plugin_utils._action import ansible_internals, call_registry, role_arguments
+from ..plugin_utils._action import ansible_internals, call_notes, call_registry, role_arguments
 from ..plugin_utils._action.permissions import RoleCall
 from ..plugin_utils._common import reason_wording
 from ..plugin_utils._inventory.checks import role_calls
 from ..plugin_utils._output import stdout_owner
+from ..plugin_utils._output.task_results import TaskMessage
 from ..plugin_utils._settings import removed_options
 from ..plugin_utils._settings.role_needs import ROLE_NEEDS, can_do_harm
 from ..plugin_utils._settings.setting_lookup import Settings
@@ -51,6 +52,7 @@ class ActionModule(ActionBase):
             call = self._describe_call(role, previous, role_calls.has_own_playbook(known))
             # The call permits nothing until all checks have passed, even if one of them raises an error.
             call_registry.write_call(host, call)
+            call_notes.begin_notes(role, known)
         result.update(is_preview=call.is_preview, reuse_seconds=call.reuse_seconds)
         if is_nested and role not in ROLE_NEEDS:
             return result
@@ -66,11 +68,14 @@ class ActionModule(ActionBase):
         if self._task.args.get("validate"):
             refusals += role_arguments.check_option_values(role, known, self._templar.template)
         if refusals:
-            reasons = [reason.as_dict() for reason in refusals]
-            return {**result, "failed": True, **reason_wording.build_refusal_result(reasons, accepted)}
+            refused = reason_wording.build_refusal_result([reason.as_dict() for reason in refusals], accepted)
+            call_notes.note_failure(self._task, known, refused)
+            return {**result, "failed": True, **refused}
         if not is_nested:
             call_registry.write_call(host, dataclasses.replace(call, is_withdrawn=False))
-        return {**result, **_show_warnings(warnings)}
+        shown = _show_warnings(warnings)
+        call_notes.note_messages(self._task, known, [TaskMessage.from_result(shown)] if shown else [])
+        return {**result, **shown}
 
     def _describe_call(self, role: str, previous: RoleCall, has_own_playbook: bool) -> RoleCall:
         play = self._task.get_play()

@@ -11,9 +11,11 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ..modules import show
+from ..plugin_utils._action import call_notes
 from ..plugin_utils._common.entry_wording import format_fields
 from ..plugin_utils._common.summary_fields import SummaryFields, list_entries
 from ..plugin_utils._output import stdout_owner
+from ..plugin_utils._output.task_results import TaskMessage
 
 #: A task variable: callback steps omits the details, because the summary or its next command provides them.
 DETAILS_ARE_EXTRA = "__dsm_details_are_extra"
@@ -40,6 +42,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         shown = build_message_result(self._task.args)
+        call_notes.note_messages(self._task, task_vars or {}, [TaskMessage.from_result(shown)])
         # That callback prints the result itself.
         if shown["msg"] and not self._task.no_log and not stdout_owner.is_steps_callback_active():
             lines = [*format_fields(SummaryFields.from_result(shown["fields"])), *shown["details"]]

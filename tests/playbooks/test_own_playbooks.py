@@ -10,7 +10,8 @@ import shlex
 import shutil
 
 import pytest
-from guide_site import SOURCE
+from guide_site import SCP_PASSWORD, SOURCE
+from own_plays import import_, include, play_own
 from playbook_site import NODES, ROOT
 
 EXAMPLE = ROOT / "examples/roles.yml"
@@ -44,6 +45,15 @@ def test_the_example_runs_a_whole_disaster_with_the_printed_commands(site):
     assert list(restored.nodes) == ["dr1", "spare1", "spare2"]
     assert site.world.clusters[site.production].keys.keys() <= restored.keys.keys()
 
+    calls, summaries = zip(*recovered.role_summaries, strict=True)
+    expansions = ("expand_cluster on spare1", "expand_cluster on spare2")
+    assert calls == ("dr_restore on dr1", *expansions, "open_service on dr1", *expansions)
+    assert summaries[0].startswith("Result: Restored on dr1.") and "dsm_open_service=true" in summaries[0]
+    assert summaries[3].startswith("Result: FAILOVER COMPLETE.") and " Next: " in summaries[3]
+    secrets = (site.setting("dsm_api_key"), SCP_PASSWORD)
+    assert not any(secret in recovered.output for secret in secrets)
+    open("/tmp/show-measure/after.txt", "w").write(recovered.output)
+
 
 @pytest.mark.parametrize("role", ["dr_node", "expand_cluster", "join_node"])
 def test_no_role_joins_two_nodes_at_once(site, role):
@@ -64,6 +74,9 @@ def test_options_take_the_place_of_groups_that_the_collection_does_not_know(site
     hosts = {"dr_node_members": list(NODES), "dr_node_store": "store1", "dr_node_backup_sources": [SOURCE]}
     played = call(site, "dr1", "dr_node", "--check", dsm_confirm="dr1", **hosts)
     assert played.code == 0 and "join dr1" in played.output, played.output
+    ((_call, summary),) = played.role_summaries
+    assert summary.startswith("Result: CHECK MODE. dr_node made no changes") and "join dr1" in summary
+    assert "prepared" not in summary and summary.endswith("rerun without check mode.")
 
     site.deliver_scheduled("today")
     shipped = call(site, "store1", "backup_ship", backup_ship_members=list(NODES), backup_ship_sources=[SOURCE])
@@ -94,6 +107,31 @@ def test_a_node_joins_production_by_default_only_if_it_is_confirmed(site):
 def test_a_role_makes_the_checks_of_its_playbook(prepared, host, role, variables, code):
     played = call(prepared, host, role, "--check", **variables)
     assert played.code != 0 and code in played.output, played.output
+    ((_call, summary),) = played.role_summaries
+    assert summary.startswith(f"Result: REFUSED. {role} made no changes.") and code in summary, summary
+    assert "ansible-playbook -i " in summary.partition(" Next: ")[2], summary
+
+
+def test_a_failed_step_is_summarised_with_a_command_that_does_not_start_over_again(recovered):
+    recovered.fail("restore", "dr1", "TIMED_OUT")
+    task = include("dr_restore", vars={"dsm_start_over": True, "dsm_attested_by": "Ada"})
+    failed = play_own(recovered, {"hosts": "dr1", "tasks": [task]}, dsm_confirm="dr1")
+    ((_call, summary),) = failed.role_summaries
+    assert failed.code != 0 and summary.startswith("Result: FAILED. dr_restore did not finish."), summary
+    assert "TIMED_OUT" in summary and "Restored on" not in summary
+    assert summary.endswith("own.yml -e dsm_confirm=dr1 -e dsm_start_over="), summary
+
+
+def test_a_call_reports_neither_an_earlier_result_nor_an_excluded_host(prepared):
+    """The second call shows no summary: Ansible hides a module's failure from a role whose caller has a rescue."""
+    verify = import_("backup_verify", when="inventory_hostname == 'store1'")
+    failing = verify | {"vars": {"backup_verify_ids": ["00000099-20260101T000000Z"]}}
+    rescued = {"block": [failing], "rescue": [{"ansible.builtin.debug": {}}]}
+    played = play_own(prepared, {"hosts": "dr1:store1", "tasks": [verify, rescued, failing]})
+    calls, summaries = zip(*played.role_summaries, strict=True)
+    assert played.code != 0 and set(calls) == {"backup_verify on store1"}, played.output
+    assert [summary.startswith("Result: FAILED.") for summary in summaries] == [False, True], summaries
+    assert "checksums" in summaries[0] and "checksums" not in summaries[1] and "own.yml" in summaries[1]
 
 
 def test_no_backup_is_pruned_while_the_inventory_lists_the_former_production(replaced):

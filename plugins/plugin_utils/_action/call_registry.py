@@ -62,9 +62,13 @@ def withdraw_permission(host: str) -> None:
     write_remaining_work(host, "")
 
 
+def is_in_optional_step(task_vars: Variables) -> bool:
+    return bool(task_vars.get(_STEP_MAY_FAIL))
+
+
 def withdraw_permission_of_task(task: t.Any, task_vars: Variables) -> None:
     """Record the refusal of a task. With ``run_once``, Ansible applies its result to every host of the batch."""
-    if task_vars.get(_STEP_MAY_FAIL):
+    if is_in_optional_step(task_vars):
         return
     for host in task_vars["ansible_play_batch"] if task.run_once else [task_vars["inventory_hostname"]]:
         withdraw_permission(host)

@@ -19,7 +19,7 @@ from ...module_utils._base.problems import Problem
 from .._common.reason_wording import build_refusal_result
 from .._output import stdout_owner
 from .._output.task_results import TaskMessage
-from . import call_registry
+from . import call_notes, call_registry
 from .job_task import JobTask, QueryFailed
 from .module_call import SHOWN_AS_SKIPPED
 from .running_task import Data
@@ -56,13 +56,14 @@ class JobAction(ActionBase):
         result: Data = {**super().run(tmp, task_vars), "changed": False}
         task = JobTask(self._task, self._connection, task_vars or {}, self._templar.template, self._execute_module)
         try:
-            outcome = self._describe_outcome(self.run_job(task))
+            outcome = self._describe_outcome(task, self.run_job(task))
         except DsmError as error:
             outcome = {**error.as_result(), "failed": True}
         except QueryFailed as error:
             outcome = dict(error.result)
         if outcome.get("failed"):
             call_registry.withdraw_permission_of_task(self._task, task.variables)
+            call_notes.note_failure(self._task, task.variables, outcome)
             return {**result, **task.passed_on, **outcome}
         is_only_silence = "no_response" in task.access and not outcome["messages"]
         return {**result, **task.passed_on, **outcome, **task.access, **(SHOWN_AS_SKIPPED if is_only_silence else {})}
@@ -77,11 +78,12 @@ class JobAction(ActionBase):
         response = super()._low_level_execute_command(*arguments, **options)
         return {**response, "stdout": text_encoding.decode_stray_bytes_in_json(response["stdout"])}
 
-    def _describe_outcome(self, outcome: JobResult) -> Data:
+    def _describe_outcome(self, task: JobTask, outcome: JobResult) -> Data:
         if outcome.refusals or outcome.after:
             reasons = [reason.as_dict() for reason in outcome.refusals]
             failure = build_refusal_result(reasons, outcome.accepted, (), outcome.after, outcome.is_refusal)
             return {"failed": True, **failure}
+        call_notes.note_messages(self._task, task.variables, outcome.messages)
         # That callback prints the result itself.
         if not self._task.no_log and not stdout_owner.is_steps_callback_active():
             for text in filter(None, (message.text for message in outcome.messages)):

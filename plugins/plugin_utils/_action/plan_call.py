@@ -23,6 +23,7 @@ from .._plan.plan_types import ACCEPTED_BY_NAME
 from .._plan.planner_input import PlannerInput
 from .._settings.duration_settings import require_valid_step_durations
 from .._settings.setting_lookup import Evaluate, Settings
+from . import call_notes
 from .observation_cache import ObservationCache
 from .planner_observations import (
     choose_observation_window,
@@ -101,6 +102,7 @@ def make_plan(
     planned = build_module_result(run_planner(context, observations), context)
     for after in (planned["progress"], planned["round"]["after"]):
         after["window"] = list(window)
+    call_notes.note_plan(known, planned)
     return planned
 
 

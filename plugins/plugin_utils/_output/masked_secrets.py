@@ -26,6 +26,15 @@ def mask_secrets(text: str) -> str:
     return _mask_registered(text) if _mask_registered else text
 
 
+def mask_values(value: t.Any) -> t.Any:
+    """Return plain data with the secrets in its strings masked. Its keys are unchanged."""
+    if isinstance(value, dict):
+        return {key: mask_values(entry) for key, entry in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [mask_values(entry) for entry in value]
+    return mask_secrets(value) if isinstance(value, str) else value
+
+
 def allow_plain_keys(value: t.Any) -> t.Any:
     """Wrap a result, or part of one, so that masked keys can be looked up by their plain names. Nothing is unmasked."""
     if not _mask_registered:

@@ -10,6 +10,7 @@ import typing as t
 
 from ...module_utils._base.output.playbook_commands import (
     build_back_out_command,
+    build_command,
     build_prepare_command,
     build_rehearse_command,
     build_rerun,
@@ -28,6 +29,10 @@ _AFTER_PLAYBOOK = {
     ),
 }
 _RERUN_AFTER_FIX = Way("fix the error, then rerun. The run will resume where it stopped", build_rerun())
+_RERUN_ROLE = Way("fix the error, then rerun", build_rerun())
+_CHECK_STATUS = Way("check the site's state and its outstanding work", build_command("cluster_status"))
+#: The roles that list the site's outstanding work themselves
+_REPORTING_ROLES = ("cluster_status", "readiness")
 _STARTED_OVER = Way("rerun without dsm_start_over, which would wipe the newly restored cluster", build_rerun())
 _BACK_OUT_UNOBSERVED = Way(
     "if an earlier run has left the DR node in production, you can remove it instead", build_back_out_command()
@@ -55,6 +60,19 @@ def add_next_steps(run: RunNotes, fields: SummaryFields, is_summarised: bool) ->
         has_a_way_forward = any(command.playbook for command in list_commands([*fields.error, *steps]))
         steps += back_out if has_a_way_forward else [_RERUN_AFTER_FIX, *back_out]
     return fields._replace(next=list(dict.fromkeys(steps)))
+
+
+def add_step_after_role(run: RunNotes, fields: SummaryFields) -> SummaryFields:
+    """Add a step to the summary of a role if it has none. Most roles do not observe the whole site."""
+    if run.has_failed:
+        has_command = bool(list_commands([*fields.error, *fields.next]))
+        return fields if has_command else fields._replace(next=[*fields.next, _RERUN_ROLE])
+    if fields.next or run.playbook in _REPORTING_ROLES:
+        return fields
+    if run.check and fields.plan:
+        return fields._replace(next=["To carry out the plan, rerun without check mode."])
+    has_prepared = run.playbook == "dr_node" and bool(run.changes)
+    return fields._replace(next=[_AFTER_PLAYBOOK["prepare_dr_node"] if has_prepared else _CHECK_STATUS])
 
 
 def choose_step_after_interruption(run: RunNotes) -> Entry:

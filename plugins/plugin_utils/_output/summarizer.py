@@ -30,6 +30,7 @@ from .sign_of_life import SignOfLife
 from .summary_layout import BANNER
 from .task_results import (
     DEBUG,
+    IS_SUMMARISED,
     SHOWING,
     is_job,
     read_failure_message,
@@ -82,8 +83,6 @@ KEEP_COPIES = (".cluster_reset", ".restore")
 PREFLIGHT = "/roles/preflight/"
 #: The tasks that prepare_dr_node runs before it observes the nodes
 STORE_SETUP = "/roles/backup_store/"
-#: A variable of a failing task: the fields shown before it describe the failure, so its message is not repeated.
-IS_SUMMARISED = "__dsm_is_summarised"
 #: A private environment variable: the file in which the tests receive the summary as data
 SUMMARY_FILE = "_DSM_SUMMARY_FILE"
 
@@ -123,23 +122,8 @@ class Summarizer:
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
         """Record how the run was started, including the details of an AWX job."""
-        given = awx_summary.add_awx_names(play.get_variable_manager().extra_vars)
-        self._run.check = bool(play.check_mode)
-        self._run.template = str(given.get("awx_job_template_name") or "")
-        self._run.is_in_workflow = "awx_workflow_job_id" in given
-        self._run.inventory = " -i ".join(map(_quote_for_shell, _read_cli_option("inventory"))) or "inventory"
-        self._run.options, self._run.own_options = _format_cli_options(REPEATED), _format_cli_options(OWN)
-        if not self._began:
-            self._began = True
-            _note_variables(self._run, given, play.get_loader())
-        selection = run_state.read_record(SelectedHosts)
-        self._run.note_selection(selection)
-        groups = play.get_variable_manager()._inventory.get_groups_dict()
-        nodes = groups.get(selection.variables.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
-        named = [*given.values(), *selection.variables.values()]
-        lost = [one for one in self._run.silent if one not in given.values()]
-        nodes = sorted(nodes, key=lambda one: (one in lost, one not in named, one not in self._recoveries))
-        self._run.dr_node = next(iter(nodes), self._run.dr_node)
+        _note_play(self._run, play, not self._began, self._recoveries)
+        self._began = True
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """Record the task's name for progress lines and interruptions."""
@@ -323,6 +307,37 @@ def read_invocation(playbook: str, play: t.Any) -> RunNotes:
     _note_variables(run, play.get_variable_manager().extra_vars, play.get_loader())
     run.note_selection(run_state.read_record(SelectedHosts))
     return run
+
+
+def read_role_invocation(role: str, play: t.Any, host: str) -> RunNotes:
+    """Return how the user's playbook that calls a role on a host was started."""
+    run = RunNotes(role, kit="DSM_KIT" in os.environ, columns=stdout_owner.read_wrap_width())
+    run.own_file = " ".join(map(_quote_for_shell, _read_cli_option("args")))
+    _note_play(run, play, True, {host})
+    return run
+
+
+def _note_play(run: RunNotes, play: t.Any, is_first: bool, preferred: t.Container[str]) -> None:
+    """Record how the run was started, and choose the DR node for the summary's commands.
+
+    :param preferred: the DR nodes to choose from if the run's variables do not specify one
+    """
+    given = awx_summary.add_awx_names(play.get_variable_manager().extra_vars)
+    run.check = bool(play.check_mode)
+    run.template = str(given.get("awx_job_template_name") or "")
+    run.is_in_workflow = "awx_workflow_job_id" in given
+    run.inventory = " -i ".join(map(_quote_for_shell, _read_cli_option("inventory"))) or "inventory"
+    run.options, run.own_options = _format_cli_options(REPEATED), _format_cli_options(OWN)
+    if is_first:
+        _note_variables(run, given, play.get_loader())
+    selection = run_state.read_record(SelectedHosts)
+    run.note_selection(selection)
+    groups = play.get_variable_manager()._inventory.get_groups_dict()
+    nodes = groups.get(selection.variables.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
+    named = [*given.values(), *selection.variables.values()]
+    lost = [one for one in run.silent if one not in given.values()]
+    nodes = sorted(nodes, key=lambda one: (one in lost, one not in named, one not in preferred))
+    run.dr_node = next(iter(nodes), run.dr_node)
 
 
 def _note_variables(run: RunNotes, given: t.Mapping[str, t.Any], loader: t.Any) -> None:

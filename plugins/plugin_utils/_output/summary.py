@@ -17,7 +17,7 @@ from .._common.pasteable_commands import format_pasteable_command
 from .._common.summary_fields import BAD, CAUTION, GOOD, LABELS, Entry, SummaryFields, list_commands, list_entry_ways
 from . import failure_fields
 from .fix_steps import move_fixes_to_steps, shorten_obstacles
-from .next_steps import add_next_steps, choose_step_after_interruption, list_back_out_steps
+from .next_steps import add_next_steps, add_step_after_role, choose_step_after_interruption, list_back_out_steps
 from .reported_fields import find_plan_result, merge_reported_fields
 from .run_notes import RunNotes
 from .summary_layout import TABLE_ROWS, Block, lay_out_fields, list_lines
@@ -70,6 +70,13 @@ def build_run_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
     if any(MASK in text for text in format_fields(fields)):
         fields = fields.extended(SummaryFields(warning=[_MASKED_WORDS]))
     return RunSummary(fields, lay_out_fields(run, fields), run)
+
+
+def build_role_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
+    """Return the summary of a role in a user's playbook. ``run.playbook`` is the role's name."""
+    summary = build_run_summary(run, failed)
+    fields = add_step_after_role(summary.run, summary.fields)
+    return RunSummary(fields, lay_out_fields(summary.run, fields), summary.run)
 
 
 def format_run_summary(run: RunNotes, failed: t.Collection[str]) -> list[str]:

@@ -61,6 +61,11 @@ def lay_out_fields(run: RunNotes, fields: SummaryFields) -> list[Block]:
     return blocks
 
 
+def format_role_banner(role: str, host: str) -> str:
+    """Return the line above the summary of a role in a user's playbook."""
+    return f"ROLE SUMMARY [{role} on {host}] ".ljust(len(BANNER), "*")
+
+
 def list_lines(blocks: t.Iterable[Block]) -> list[str]:
     """Return the lines of all blocks."""
     return [line for block in blocks for line in block.lines]

@@ -53,3 +53,8 @@
         result: "The backup settings {{ (__backup_config_set is changed) | ternary('would be applied', 'are already in effect') }}."
       no_log: false
       when: __backup_config_applies | bool and __dsm_call.is_preview
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'backup_config' | kmsops.fortanix_dsm._is_called_directly"

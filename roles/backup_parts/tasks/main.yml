@@ -91,3 +91,8 @@
         result: "{{ backup_parts_store }} holds {{ __backup_parts_planned.parts }}."
       no_log: false
       when: not __dsm_call.is_preview
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'backup_parts' | kmsops.fortanix_dsm._is_called_directly"

@@ -79,3 +79,8 @@
     - name: Return the deleted backups
       ansible.builtin.set_fact:
         backup_prune_removed: "{{ __backup_prune_result.removed }}"
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'backup_prune' | kmsops.fortanix_dsm._is_called_directly"

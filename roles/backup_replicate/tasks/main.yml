@@ -62,3 +62,8 @@
     - name: Return the newest backup of each site
       ansible.builtin.set_fact:
         backup_replicate_sites: "{{ __backup_replicate_result.sites | default([]) }}"
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'backup_replicate' | kmsops.fortanix_dsm._is_called_directly"

@@ -25,3 +25,8 @@
     # In an imported file, Ansible would evaluate delegate_to even for a host that the caller's condition excludes.
     - name: Ship new backups
       ansible.builtin.include_tasks: ship.yml
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'backup_ship' | kmsops.fortanix_dsm._is_called_directly"

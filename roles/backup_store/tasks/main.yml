@@ -23,3 +23,16 @@
     # In an imported file, Ansible would evaluate delegate_to even for a host that the caller's condition excludes.
     - name: Set up the store
       ansible.builtin.include_tasks: set_up.yml
+
+    - name: Show the result
+      kmsops.fortanix_dsm.show:
+        result: "{{ inventory_hostname }} is {{ backup_store_plan | ternary('now', 'already') }} set up as a backup store."
+      no_log: false
+      when:
+        - "'backup_store' | kmsops.fortanix_dsm._is_called_directly"
+        - not __dsm_call.is_preview
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'backup_store' | kmsops.fortanix_dsm._is_called_directly"

@@ -62,3 +62,8 @@
     - name: Return the verification results
       ansible.builtin.set_fact:
         backup_verify_verdicts: "{{ __backup_verify_result.verdicts }}"
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'backup_verify' | kmsops.fortanix_dsm._is_called_directly"

@@ -15,3 +15,8 @@
     # In an imported file, Ansible would skip every run_once task if the caller's condition excludes the first host.
     - name: Query the nodes and show their state
       ansible.builtin.include_tasks: query.yml
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'cluster_status' | kmsops.fortanix_dsm._is_called_directly"

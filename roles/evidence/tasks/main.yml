@@ -49,6 +49,7 @@
             signature: "{{ __evidence_signed.signature }}"
           delegate_to: "{{ evidence_store }}"
           when: __evidence_signed.signature is defined
+          register: __evidence_kept
 
       rescue:
         - name: Fail if a signature is required
@@ -57,3 +58,18 @@
             is_refusal: false
           no_log: false
           when: "'evidence_required' | kmsops.fortanix_dsm._option"
+
+    - name: Show the result
+      kmsops.fortanix_dsm.show:
+        result: "{{ __evidence_is_stored | ternary('The signature is stored on ' ~ evidence_store ~ '.', 'Nothing was signed.') }}"
+      no_log: false
+      vars:
+        __evidence_is_stored: "{{ __evidence_found is succeeded and __evidence_signed is succeeded and __evidence_kept.file is defined }}"
+      when:
+        - "'evidence' | kmsops.fortanix_dsm._is_called_directly"
+        - not __dsm_call.is_preview
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'evidence' | kmsops.fortanix_dsm._is_called_directly"

@@ -15,3 +15,16 @@
     # In an imported file, Ansible would evaluate delegate_to even for a host that the caller's condition excludes.
     - name: Join the node
       ansible.builtin.include_tasks: join.yml
+
+    - name: Show the result
+      kmsops.fortanix_dsm.show:
+        result: "{{ join_node_host }} is a healthy member of the cluster."
+      no_log: false
+      when:
+        - "'join_node' | kmsops.fortanix_dsm._is_called_directly"
+        - not __dsm_call.is_preview
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'join_node' | kmsops.fortanix_dsm._is_called_directly"

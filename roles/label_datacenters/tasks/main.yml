@@ -15,3 +15,8 @@
     # In an imported file, Ansible would evaluate delegate_to even for a host that the caller's condition excludes.
     - name: Label the nodes
       ansible.builtin.include_tasks: label.yml
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'label_datacenters' | kmsops.fortanix_dsm._is_called_directly"

@@ -43,3 +43,8 @@
         result: The quorum watcher is {{ __quorum_watch_planned.is_wanted | ternary('installed', 'not installed') }} on {{ inventory_hostname }}.
       no_log: false
       when: not __dsm_call.is_preview
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'quorum_watch' | kmsops.fortanix_dsm._is_called_directly"

@@ -40,3 +40,14 @@
     - name: Query the second store if the first did not return a report
       ansible.builtin.include_tasks: fall_back.yml
       when: readiness_found.report is not defined
+
+    - name: Show the verdict and the outstanding work
+      kmsops.fortanix_dsm.readiness_result:
+        found: "{{ readiness_found }}"
+      no_log: false
+      when: "'readiness' | kmsops.fortanix_dsm._is_called_directly"
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'readiness' | kmsops.fortanix_dsm._is_called_directly"

@@ -15,3 +15,8 @@
     # In an imported file, Ansible would skip every run_once task if the caller's condition excludes the first host.
     - name: Wait for the nodes
       ansible.builtin.include_tasks: wait.yml
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'recover_nodes' | kmsops.fortanix_dsm._is_called_directly"

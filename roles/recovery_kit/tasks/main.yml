@@ -125,3 +125,8 @@
           become: false
           vars: {ansible_become: null}
           when: __recovery_kit_workspace.path is defined
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'recovery_kit' | kmsops.fortanix_dsm._is_called_directly"

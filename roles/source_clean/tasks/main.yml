@@ -122,3 +122,8 @@
     - name: Return the deleted backups
       ansible.builtin.set_fact:
         source_clean_removed: "{{ __source_clean_outcome.removed }}"
+  always:
+    - name: Show the result and the next step in a user's playbook
+      kmsops.fortanix_dsm.role_summary:
+      no_log: false
+      when: "'source_clean' | kmsops.fortanix_dsm._is_called_directly"

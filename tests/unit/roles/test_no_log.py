@@ -48,6 +48,7 @@ SHOWING_JOBS = (
     "replication_result",
     "retention_check",
     "role_selection",
+    "role_summary",
     "setup_report",
     "shipment_plan",
     "shipment_result",

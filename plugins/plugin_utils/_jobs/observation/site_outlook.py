@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ..._action import call_notes
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
 from ..._inventory.site_records import CurrentProduction
@@ -29,6 +30,6 @@ def find_outlook(task: JobTask, options: OutlookOptions) -> JobResult:
     has_compared = run_state.read_record(CurrentProduction).hosts is not None
     recorded = task.site.recorded_production if has_compared and not options.has_changed else None
     planned = plan_status(task, store=options.store)
-    return JobResult(
-        build_site_outlook(recorded, planned, options.failed_goal, options.wrote_inventory, options.needs_step)
-    )
+    outlook = build_site_outlook(recorded, planned, options.failed_goal, options.wrote_inventory, options.needs_step)
+    call_notes.note_outlook(task.variables, outlook["fields"])
+    return JobResult(outlook)
