@@ -34,8 +34,8 @@ def note_entry(top: Path, kind: str, entry: Any) -> None:
 
 def make_plain(value: Any) -> Any:
     """Return a value as JSON can hold it."""
-    if hasattr(value, "_asdict"):
-        value = value._asdict()
+    if hasattr(value, "_replace"):
+        value = value._asdict() if isinstance(value, tuple) else vars(value)
     if isinstance(value, Mapping):
         return {str(key): make_plain(item) for key, item in value.items()}
     if isinstance(value, (set, frozenset)):

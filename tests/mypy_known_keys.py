@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plugin for mypy: ``.get()`` on a TypedDict has to name one of its keys.
+"""A plugin for mypy: ``.get()`` on a TypedDict has to name one of its keys, and ``_replace`` a record's fields.
 
-mypy itself accepts any key there, so a misspelt one would always yield the default.
+mypy itself accepts any key in ``.get()``, so a misspelt one would always yield the default. It checks ``_replace`` only
+for named tuples, and not for the planner's ``FrozenRecord``.
 """
 
 from __future__ import annotations
@@ -10,10 +11,11 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from mypy.errorcodes import TYPEDDICT_ITEM
-from mypy.plugin import MethodContext, Plugin
+from mypy.nodes import ARG_NAMED_OPT
+from mypy.plugin import MethodContext, MethodSigContext, Plugin
 from mypy.plugins.common import try_getting_str_literals
 from mypy.plugins.default import typed_dict_get_callback
-from mypy.types import Type, TypedDictType
+from mypy.types import CallableType, FunctionLike, Instance, Type, TypedDictType
 
 
 def check_key(call: MethodContext) -> Type:
@@ -26,7 +28,22 @@ def check_key(call: MethodContext) -> Type:
     return typed_dict_get_callback(call)
 
 
+def list_fields(call: MethodSigContext) -> FunctionLike:
+    """Give a record's ``_replace`` the arguments of its constructor, as optional keywords."""
+    if not isinstance(call.type, Instance) or all(base.name != "FrozenRecord" for base in call.type.type.mro[1:]):
+        return call.default_signature
+    constructor = call.type.type.names["__init__"].type
+    assert isinstance(constructor, CallableType)
+    names, types = constructor.arg_names[1:], constructor.arg_types[1:]
+    return call.default_signature.copy_modified(
+        arg_names=names, arg_types=types, arg_kinds=[ARG_NAMED_OPT] * len(names)
+    )
+
+
 class KnownKeysPlugin(Plugin):
+    def get_method_signature_hook(self, fullname: str) -> Callable[[MethodSigContext], FunctionLike] | None:
+        return list_fields if fullname.endswith("._replace") else None
+
     def get_method_hook(self, fullname: str) -> Callable[[MethodContext], Type] | None:
         return check_key if fullname == "typing.Mapping.get" else None
 

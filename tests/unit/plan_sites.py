@@ -49,7 +49,7 @@ def _cluster(
     """``down``: members on which DSM does not run. Their hosts respond, unless the site calls them ``silent``."""
     if not quorum:
         fields["state"] = NO_MAJORITY
-    return Cluster(name, names(members), names(members) - names(down), guests=names(guests), **fields)
+    return Cluster(name, members=names(members), up=names(members) - names(down), guests=names(guests), **fields)
 
 
 def production(members: str = "p1 p2 p3", **fields: t.Any) -> Cluster:
@@ -126,7 +126,7 @@ def site(
     nodes = {name: Node(name, name, cluster=own, isolated=name in names(isolated)) for name, own in on_disk.items()}
     fields.setdefault("store", Store(tuple(backups), tuple(recorded)))
     by_name = {cluster.name: cluster for cluster in clusters}
-    return Site(nodes, by_name, service=names(service), silent=names(silent), **fields)
+    return Site(nodes=nodes, clusters=by_name, service=names(service), silent=names(silent), **fields)
 
 
 def with_host(seen: Site, host: str, **fields: t.Any) -> Site:

@@ -105,7 +105,7 @@ def test_imports_go_one_way() -> None:
 #: The planner's folders and files. Each may import from those after it.
 PLANNER_LAYERS = """
     plan_result plan_options planner_input next_steps messages execution planner notes goals steps rules facts observe
-    client_gate plan_types goal_traits host_kinds site node_configs replica_count plan_digest
+    client_gate plan_types goal_traits host_kinds site node_configs replica_count plan_digest frozen_record
 """
 
 

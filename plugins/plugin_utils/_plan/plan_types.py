@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import enum
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import KW_ONLY, dataclass, replace
 
 from ...module_utils._base.problems import Fix, Problem, Risk
 from ...module_utils._base.reasons import TYPED_LENGTH
 from .._common.summary_fields import Entry
+from .frozen_record import FrozenRecord
 from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
 from .site import NONE, UNKNOWN_CLUSTER, Backup, Cluster, Purpose, Site
 
@@ -57,11 +58,13 @@ class BackupChoice(t.NamedTuple):
 NEWEST = BackupChoice()
 
 
-class Goal(t.NamedTuple):
+@dataclass(frozen=True)
+class Goal(FrozenRecord):
     """The state that an operator wants, and this run's progress towards it. ``goals/`` has one function per kind."""
 
     kind: GoalKind
     host: str = ""
+    _: KW_ONLY
     peer: str = ""  # a host in the cluster that ``host`` should join
     hosts: tuple[str, ...] = ()  # the target members of production
     accept: frozenset[str] = NONE  # overridden refusal codes or tokens

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import enum
 import typing as t
+from dataclasses import KW_ONLY, dataclass, field
 
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE, find_variable_default
@@ -23,6 +24,7 @@ from ...module_utils._store.backups.known_backups import Backup as Backup
 from ...module_utils._store.rehearsal_progress import RunningRehearsal
 from ...module_utils._store.retention import pins
 from .._common.host_access import AccessProblem
+from .frozen_record import FrozenRecord
 from .node_configs import NodeConfigs
 from .replica_count import ReplicaLayout
 
@@ -139,10 +141,12 @@ class Node(t.NamedTuple):
 UNKNOWN_ORIGIN = Backup(number=0, cluster="")
 
 
-class Cluster(t.NamedTuple):
+@dataclass(frozen=True, order=True)
+class Cluster(FrozenRecord):
     """A cluster, as described by its responding nodes."""
 
     name: str  # its fingerprint
+    _: KW_ONLY
     members: frozenset[str]  # as listed by the quorum; without one, the responding nodes that were not removed
     up: frozenset[str]
     state: ClusterState = SERVING
@@ -319,7 +323,8 @@ class ServiceAddress(t.NamedTuple):
     host: str = ""  # empty unless the address is known to belong to a node
 
 
-class Site(t.NamedTuple):
+@dataclass(frozen=True, kw_only=True)
+class Site(FrozenRecord):
     """Everything that one run observes."""
 
     nodes: dict[str, Node]  # keyed by inventory name
@@ -340,7 +345,8 @@ class Site(t.NamedTuple):
     unread: tuple[str, ...] = ()  # descriptions of the stores and delivery hosts whose backups could not be listed
     staged: tuple[Backup, ...] = ()  # copies on hosts that have yet to restore them
     silent: frozenset[str] = NONE  # inventory hosts that have not reported
-    inaccessible: t.Mapping[str, AccessProblem] = {}  # hosts that failed for a reason other than silence; also by node
+    # Hosts that failed for a reason other than silence; also by node
+    inaccessible: t.Mapping[str, AccessProblem] = field(default_factory=dict)
     store_access: AccessProblem | None = None  # why the store could not be queried, unless it is unreachable
     silent_runners: tuple[SilentCommandHost, ...] = ()
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")

@@ -59,7 +59,7 @@ def test_no_backup_is_restored_while_the_rules_are_missing() -> None:
 def test_a_recovery_lets_through_what_could_join_it_but_no_node_of_production() -> None:
     seen = site(production(), recovery("d1 s1"), empty="p3 s2", silent="s1 s3")
     assert node_lists.build_firewall_arguments(run(FAIL_OVER, seen), "d1")["peers"] == ["s1.test", "s2.test"]
-    assert node_lists.build_firewall_arguments(run(Goal("expand", "s2", "d1"), seen), "s2")["peers"] == [
+    assert node_lists.build_firewall_arguments(run(Goal("expand", "s2", peer="d1"), seen), "s2")["peers"] == [
         "d1.test",
         "s1.test",
     ]
@@ -82,7 +82,7 @@ def test_only_task_files_add_a_member_and_only_for_clients_that_are_there(
     by_tasks: bool, service: str, last: str
 ) -> None:
     seen = site(recovery(keys_proved=True), empty="s1", service=service, redirects_by_tasks=by_tasks)
-    assert steps(Goal("expand", "s1", "d1"), seen)[-1] == last
+    assert steps(Goal("expand", "s1", peer="d1"), seen)[-1] == last
 
 
 @pytest.mark.parametrize(("held", "expected"), [(["203.0.113.60"], "203.0.113.60"), ([], "")])

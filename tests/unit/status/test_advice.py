@@ -71,7 +71,7 @@ BACKUP = Backup(1, "old", "5.4", SEATS, SEATS, verified=True, content="b1", name
 
 
 def cluster(name: str, *members: str, **more: Any) -> Cluster:
-    return Cluster(name, frozenset(members), frozenset(members), release="5.4", **more)
+    return Cluster(name, members=frozenset(members), up=frozenset(members), release="5.4", **more)
 
 
 OLD = cluster("old", *HOME, generation=1, makes_backups=True)
@@ -101,7 +101,7 @@ def site(*living: Cluster, service: str = "a1", recorded: tuple[Cluster, ...] | 
     own = [BACKUP._replace(number=2, cluster="new", content="b2")]
     delivered = own if any(one.name == "new" and one.makes_backups for one in living) else []
     store = Store((BACKUP, *delivered), tuple(sorted(accepted)))
-    found = Site(nodes, {one.name: one for one in living}, store, api_responds=frozenset(held))
+    found = Site(nodes=nodes, clusters={one.name: one for one in living}, store=store, api_responds=frozenset(held))
     led = frozenset({service}) if service else found.production().members
     return found._replace(service=led, is_balanced=not service, service_is_assumed=not service)
 

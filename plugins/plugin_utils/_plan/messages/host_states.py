@@ -261,7 +261,9 @@ def _predict_failed_key_check(goal: Goal, site: Site) -> Refusal:
 def _check_later_joins(peer: str, site: Site) -> dict[str, list[Data]]:
     """Return the reasons why other nodes could not join a host's cluster, keyed by node name."""
     plans = {
-        node.name: build_plan(Goal("expand", host, peer), site) for host, node in site.nodes.items() if host != peer
+        node.name: build_plan(Goal("expand", host, peer=peer), site)
+        for host, node in site.nodes.items()
+        if host != peer
     }
     return {
         name: [refusal.as_dict() for refusal in planned.refusals] for name, planned in plans.items() if planned.refusals

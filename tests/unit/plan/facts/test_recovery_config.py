@@ -49,7 +49,12 @@ def site_with(file: str = DERIVED, production: str = TEXT, **changes: t.Any) -> 
     sealed = frozenset({SealTarget("dr")})
     golden = Backup(1, "c", sealed_for=sealed, may_open_on=sealed, verified=True, content="x", name="1-x")
     store = Store((golden,), (ProductionGeneration(1, "c", MEMBERS),))
-    return Site(nodes, {"c": Cluster("c", MEMBERS, MEMBERS, generation=1)}, store, service=MEMBERS)
+    return Site(
+        nodes=nodes,
+        clusters={"c": Cluster("c", members=MEMBERS, up=MEMBERS, generation=1)},
+        store=store,
+        service=MEMBERS,
+    )
 
 
 def lost(site: Site) -> Site:

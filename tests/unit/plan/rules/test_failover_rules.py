@@ -46,7 +46,7 @@ SEALED = frozenset({SealTarget("dr")})
 OPEN = Goal("open", "dr", accept=frozenset({"IS_IT_OFF"}))
 FAIL_OVER = Goal("fail_over", "dr")
 NAMED = frozenset({"NOT_ATTESTED", "RETIRED_MEMBER"})
-RECOVERED = Cluster("new", DR, DR, purpose=RECOVERY, restored="b1", replaces=1, keys_proved=True)
+RECOVERED = Cluster("new", members=DR, up=DR, purpose=RECOVERY, restored="b1", replaces=1, keys_proved=True)
 
 
 def backup(number: int, cluster: str = "old", **more: Any) -> Backup:
@@ -62,12 +62,12 @@ def lost(*backups: Backup, on_dr: Cluster | None = None, **more: Any) -> Site:
     """Return a site whose production is silent."""
     nodes = {"dr": Node("dr", "dr", cluster=on_dr.name if on_dr else "", isolated=bool(on_dr)), "s": Node("s", "s")}
     store = Store(backups or (backup(1),), (ProductionGeneration(1, "old", HOME),))
-    return Site(nodes, {on_dr.name: on_dr} if on_dr else {}, store, HOME)._replace(**more)
+    return Site(nodes=nodes, clusters={on_dr.name: on_dr} if on_dr else {}, store=store, service=HOME)._replace(**more)
 
 
 def with_production(site: Site, **more: Any) -> Site:
     nodes = {name: Node(name, name, cluster="old") for name in HOME}
-    clusters = {**site.clusters, "old": Cluster("old", HOME, HOME, generation=1)._replace(**more)}
+    clusters = {**site.clusters, "old": Cluster("old", members=HOME, up=HOME, generation=1)._replace(**more)}
     return site._replace(nodes={**site.nodes, **nodes}, clusters=clusters, api_responds=HOME)
 
 
@@ -144,7 +144,7 @@ def test_a_restore_that_is_under_way_is_not_wiped_by_a_schedule(do: str) -> None
 
 
 def test_a_visiting_node_may_have_the_last_copy() -> None:
-    stranded = Cluster("old", DR, DR, NO_MAJORITY, generation=1, guests=DR, missing=HOME)
+    stranded = Cluster("old", members=DR, up=DR, state=NO_MAJORITY, generation=1, guests=DR, missing=HOME)
     site = lost(on_dr=stranded)
     assert refused(FAIL_OVER, site) == {"STRANDED_MEMBER": True} and "start a1, a2, a3" in told(FAIL_OVER, site)
     removed = lost(on_dr=stranded._replace(members=frozenset(), up=frozenset(), guests=frozenset()))

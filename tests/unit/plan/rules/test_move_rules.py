@@ -40,7 +40,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.st
 HOME, AWAY = frozenset({"a1", "a2", "a3"}), frozenset({"d1", "d2", "d3"})
 ATTESTED = frozenset({"RETIRED_MEMBER"})
 SALVAGE = Step(TAKE_LAST_BACKUP, cluster="old", after_backup=1)
-WIPING = [Goal("prepare", "a1", accept=ATTESTED), Goal("expand", "a1", "d1", accept=ATTESTED)]
+WIPING = [Goal("prepare", "a1", accept=ATTESTED), Goal("expand", "a1", peer="d1", accept=ATTESTED)]
 
 
 def away(up: frozenset[str] = HOME, **former: Any) -> Site:
@@ -48,13 +48,13 @@ def away(up: frozenset[str] = HOME, **former: Any) -> Site:
     nodes = {name: Node(name, name, cluster="old" if name in HOME else "new") for name in sorted(up | AWAY)}
     copies = ReplicaLayout(dict.fromkeys(AWAY, "dc"), (Keyspace("keys", {"dc": 3}, AWAY),))
     clusters = {
-        "old": Cluster("old", HOME, up, generation=1)._replace(**former),
-        "new": Cluster("new", AWAY, AWAY, generation=2, purpose=RECOVERY, restored="b1", copies=copies),
+        "old": Cluster("old", members=HOME, up=up, generation=1)._replace(**former),
+        "new": Cluster("new", members=AWAY, up=AWAY, generation=2, purpose=RECOVERY, restored="b1", copies=copies),
     }
     store = Store(
         (Backup(1, "new", verified=True),), (ProductionGeneration(1, "old", HOME), ProductionGeneration(2, "new", AWAY))
     )
-    return Site({**nodes, "n": Node("n", "n")}, clusters, store, AWAY)
+    return Site(nodes={**nodes, "n": Node("n", "n")}, clusters=clusters, store=store, service=AWAY)
 
 
 def codes(planned: Plan) -> set[str]:
@@ -196,7 +196,7 @@ def test_a_release_that_was_seen_before_the_wipe_counts_for_that_machine() -> No
 def test_only_a_recovered_production_grows_without_that_question(purpose: Any, asked: set[str]) -> None:
     site = with_empty_home()
     site.clusters["new"] = site.clusters["new"]._replace(purpose=purpose)
-    assert unknown_releases(Goal("expand", "a1", "d1"), site) == asked
+    assert unknown_releases(Goal("expand", "a1", peer="d1"), site) == asked
 
 
 # -- a move that is half done ------------------------------------------------------------------------------------------

@@ -446,4 +446,6 @@ def test_backups_that_may_be_from_before_an_upgrade_stay() -> None:
     targets = frozenset([SealTarget("SN-1", "5.4")])
     releases = enumerate(["5.4", "5.4", "", "", "5.5", "5.5"], 1)
     stored = tuple(Backup(number, "c1", release, may_open_on=targets, verified=True) for number, release in releases)
-    assert {one.number for one in backup_choice.list_backups_to_keep(Site({}, {}, Store(stored)))} == {2, 3, 4, 6}
+    assert {
+        one.number for one in backup_choice.list_backups_to_keep(Site(nodes={}, clusters={}, store=Store(stored)))
+    } == {2, 3, 4, 6}
