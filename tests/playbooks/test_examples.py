@@ -219,7 +219,6 @@ def test_the_example_of_a_role_does_its_work_without_arguments(role: str, reques
     played = play(site, of_role(role))
     assert played.code == 0 and "no hosts matched" not in played.output, played.output
     assert played.ran(example.module), played.output
-    call, summary = played.role_summaries[-1]
-    assert call.startswith(f"{role} on ") and re.match("Result: (?!FAILED|REFUSED|OK)", summary), summary
+    (summary,) = (text for call, text in played.role_summaries if call.startswith(f"{role} on "))
+    assert re.match("Result: (?!FAILED|REFUSED|OK)", summary), summary
     assert " Next: " in summary, summary
-    print(call, summary)

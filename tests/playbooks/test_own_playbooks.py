@@ -49,10 +49,10 @@ def test_the_example_runs_a_whole_disaster_with_the_printed_commands(site):
     expansions = ("expand_cluster on spare1", "expand_cluster on spare2")
     assert calls == ("dr_restore on dr1", *expansions, "open_service on dr1", *expansions)
     assert summaries[0].startswith("Result: Restored on dr1.") and "dsm_open_service=true" in summaries[0]
+    assert summaries[2].startswith("Result: The cluster has 3 nodes: dr1, spare1, spare2. Clients: ")
     assert summaries[3].startswith("Result: FAILOVER COMPLETE.") and " Next: " in summaries[3]
     secrets = (site.setting("dsm_api_key"), SCP_PASSWORD)
     assert not any(secret in recovered.output for secret in secrets)
-    open("/tmp/show-measure/after.txt", "w").write(recovered.output)
 
 
 @pytest.mark.parametrize("role", ["dr_node", "expand_cluster", "join_node"])
