@@ -32,11 +32,43 @@ _READ_IN_JOBS = {
     "recovery_kit": ("upkeep/kit_plan.py",),
     "peer_query": ("observation/member_search.py",),
 }
+_RESTORES = ("dsm_address", "dsm_api_key", "dsm_restore_steps", "dsm_isolation")
+#: The variables without which a role refuses its usual work. They are not options with ``required``, because Ansible
+#: would then reject a call that does not need one or takes it from another host, and would hide the role's advice.
+REQUIRED = {
+    "abort_recovery": ("dsm_confirm", "dsm_attested_by", "dsm_address"),
+    "backup_config": ("dsm_backup", "dsm_apply_config_argv"),
+    "backup_parts": ("dsm_escrow_recipients",),
+    "dr_node": ("dsm_confirm", "dsm_address", "dsm_backup_now_argv"),
+    "dr_restore": ("dsm_confirm", *_RESTORES),
+    "expand_cluster": ("dsm_address", "dsm_isolation"),
+    "join_node": ("dsm_confirm",),
+    "label_datacenters": ("dsm_datacenter",),
+    "open_service": (
+        *("dsm_confirm", "dsm_accepted_by", "dsm_address", "dsm_api_key", "dsm_open_service_steps"),
+        *("dsm_recovery_backup", "dsm_recovery_sources", "dsm_apply_config_argv"),
+    ),
+    "rehearsal": ("dsm_rehearsal_host", "dsm_rehearsal_allowed", *_RESTORES),
+    "replace_node": ("dsm_broken_node", "dsm_address"),
+}
+#: When a required variable is needed, by its name or by its role and name
+_CONDITIONS = {
+    "dsm_escrow_recipients": "unless `dsm_secrets_bundle` is set",
+    "dsm_isolation": "unless `dsm_isolate_argv` is set",
+    "dsm_recovery_backup": "unless `dsm_backup` is suitable",
+    "dsm_rehearsal_host": "unless `dsm_confirm` is set",
+    "expand_cluster dsm_isolation": "while the cluster is isolated, unless `dsm_isolate_argv` is set",
+    "join_node dsm_confirm": "unless `join_node_member` is set",
+    "label_datacenters dsm_datacenter": "unless `label_datacenters_labels` is set",
+}
 _FIRST_LINE = "      # `make pages` writes the rest of the description from the table of settings.\n"
 
 
 def list_variables(role: Path) -> list[variables.Variable]:
-    """Return the public variables in the files of a role and of its steps, in the order of the reference."""
+    """Return the public variables in the files of a role and of its steps.
+
+    The required ones come first, and the others follow in the order of the reference.
+    """
     files = [path for part in ("defaults", "tasks", "templates", "vars") for path in (role / part).rglob("*.*")]
     text = "".join(path.read_text("utf-8") for path in files)
     # The planner reads these in Python.
@@ -52,7 +84,9 @@ def list_variables(role: Path) -> list[variables.Variable]:
         names.update(("dsm_store_venv", "dsm_store_wheelhouse"))
     if "'deliveries' | kmsops.fortanix_dsm._site" in text:
         names.add("dsm_backup_sources_group")
-    return [one for subject in variables.SUBJECTS.values() for one in subject if one.name in names]
+    required = REQUIRED.get(role.name, ())
+    others = [one for subject in variables.SUBJECTS.values() for one in subject if one.name in names - set(required)]
+    return [*(variables.BY_NAME[name] for name in required), *others]
 
 
 def read_jobs(role: str) -> str:
@@ -84,6 +118,15 @@ def _read_definitions(text: str) -> str:
     return found
 
 
+def _describe_variable(role: str, variable: variables.Variable) -> str:
+    name = variable.name
+    condition = _CONDITIONS.get(f"{role} {name}") or _CONDITIONS.get(name, "")
+    mark = f" ({f'required {condition}'.strip()})" if name in REQUIRED.get(role, ()) else ""
+    sentence = re.sub(r"\[([^]]+)\]\([^)]+\)", r"\1", variable.meaning).partition(". ")[0].rstrip(".")
+    where = " It has no effect in the inventory." if variable.is_command_only else ""
+    return re.sub(r"`([^`]+)`", r"C(\1)", f"`{name}`{mark}: {sentence}.{where}")
+
+
 def add_variables(role: Path, specification: str) -> str:
     """Return the text of a role's argument specification, with its variables at the end of the description."""
     specification = re.sub(re.escape(_FIRST_LINE) + r"(?: {6}.*\n)+", "", specification)
@@ -91,11 +134,9 @@ def add_variables(role: Path, specification: str) -> str:
     is_private = "short_description: (Private)" in specification
     if is_private or not read:
         return specification
-    lines = ["The role reads the following variables. Set them in the inventory, on the play or on the role."]
-    for variable in read:
-        sentence = re.sub(r"\[([^]]+)\]\([^)]+\)", r"\1", variable.meaning).partition(". ")[0].rstrip(".")
-        where = " It has no effect in the inventory." if variable.is_command_only else ""
-        lines.append(re.sub(r"`([^`]+)`", r"C(\1)", f"`{variable.name}`: {sentence}.{where}"))
+    order = ", beginning with the required ones" if role.name in REQUIRED else ""
+    lines = [f"The role reads the following variables{order}. Set them in the inventory, on the play or on the role."]
+    lines += [_describe_variable(role.name, variable) for variable in read]
     written = textwrap.indent(yaml.safe_dump(lines, width=140), " " * 6)
     end = specification.index("\n    version_added:") + 1
     return specification[:end] + _FIRST_LINE + written + specification[end:]

@@ -8,9 +8,9 @@ argument_specs:
       - Sets the C(backup) and C(auditBackup) sections of C(config.yaml), then applies the file with the command that
         you supply. The rest of the file is left unchanged.
       # `make pages` writes the rest of the description from the table of settings.
-      - The role reads the following variables. Set them in the inventory, on the play or on the role.
-      - 'C(dsm_backup): The C(backup) section of C(config.yaml), in the format of the C(backup_config) module.'
-      - 'C(dsm_apply_config_argv): The vendor''s command for applying a changed C(config.yaml).'
+      - The role reads the following variables, beginning with the required ones. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_backup) (required): The C(backup) section of C(config.yaml), in the format of the C(backup_config) module.'
+      - 'C(dsm_apply_config_argv) (required): The vendor''s command for applying a changed C(config.yaml).'
       - 'C(dsm_backup_sources_group): The inventory group of delivery hosts.'
       - 'C(dsm_config_path): The path of the C(config.yaml) that was used to create the cluster.'
       - 'C(dsm_audit_backup): The C(auditBackup) section of C(config.yaml), in the same format as C(dsm_backup).'

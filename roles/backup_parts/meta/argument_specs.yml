@@ -10,10 +10,11 @@ argument_specs:
       - The role encrypts C(config.yaml) on a member for the specified recipients and copies it to the backup store. A
         secrets bundle that is already encrypted is copied unchanged. The store cannot decrypt either file.
       # `make pages` writes the rest of the description from the table of settings.
-      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - The role reads the following variables, beginning with the required ones. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_escrow_recipients) (required unless C(dsm_secrets_bundle) is set): The certificates of the recipients who can decrypt the stored copy
+        of C(config.yaml).'
       - 'C(dsm_config_path): The path of the C(config.yaml) that was used to create the cluster.'
       - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
-      - 'C(dsm_escrow_recipients): The certificates of the recipients who can decrypt the stored copy of C(config.yaml).'
       - 'C(dsm_secrets_bundle): A file on the controller that contains the encrypted Kubernetes secrets.'
       - 'C(dsm_store_path): The backup store''s directory.'
       - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'

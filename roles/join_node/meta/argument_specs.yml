@@ -10,7 +10,8 @@ argument_specs:
       - The role checks the joining host, but not the rest of
         the site, and it does not record the join in the event log.
       # `make pages` writes the rest of the description from the table of settings.
-      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - The role reads the following variables, beginning with the required ones. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_confirm) (required unless C(join_node_member) is set): The host that this run may wipe.'
       - 'C(dsm_service_name): The host name that clients use to reach DSM.'
       - 'C(dsm_address): The node''s address in the cluster network.'
       - 'C(dsm_datacenter): The host''s data centre.'

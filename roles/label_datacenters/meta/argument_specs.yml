@@ -12,7 +12,8 @@ argument_specs:
         relabel the node (C(RELABEL_STEPS_MISSING)), because changing only the label may prevent the database from
         restarting.
       # `make pages` writes the rest of the description from the table of settings.
-      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - The role reads the following variables, beginning with the required ones. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_datacenter) (required unless C(label_datacenters_labels) is set): The host''s data centre.'
       - 'C(dsm_service_name): The host name that clients use to reach DSM.'
       - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
       - 'C(dsm_node_api_ca): The CA file on the nodes that is used to verify the DSM API''s certificates.'
