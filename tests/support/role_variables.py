@@ -4,19 +4,23 @@
 
 from __future__ import annotations
 
+import ast
 import re
 import textwrap
 from pathlib import Path
 
 import yaml
+from step_files import list_included_files
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.tasks.registry import STEP_TASKS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.removed_option_table import REMOVED_OPTIONS
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 CARRY_OUT = ROLES / "carry_out"
 JOBS = ROLES.parent / "plugins/plugin_utils/_jobs"
+STEP_BUILDERS = JOBS.parent / "_plan/execution/tasks"
 #: The roles whose own jobs read settings, and the files of these jobs
 _READ_IN_JOBS = {
     "backup_parts": ("upkeep/escrow_inspection.py",),
@@ -35,27 +39,74 @@ _READ_IN_JOBS = {
     "rehearsal": ("steps/rehearsal.py",),
     "peer_query": ("observation/member_search.py",),
 }
+_SOURCES = ("dsm_backup_sources_group", "dsm_recovery_sources", "dsm_former_sources")
+_OF_A_RECORD = ("dsm_scenario", "dsm_target_data_loss", "dsm_target_recovery_time")
+#: The settings that a role's steps use through a value that is derived from them
+_ALSO_READ = {
+    "dr_node": _SOURCES,
+    "dr_restore": (*_SOURCES, *_OF_A_RECORD),
+    "expand_cluster": ("dsm_backup_sources_group", "dsm_service_address", "dsm_service_name"),
+    "rehearsal": (
+        *(*_SOURCES, *_OF_A_RECORD),
+        *("dsm_confirm", "dsm_open_service_steps", "dsm_service_address", "dsm_spare_nodes_group"),
+    ),
+}
+_RESTORES = ("dsm_address", "dsm_api_key", "dsm_restore_steps", "dsm_isolation")
+#: The variables without which a role refuses its usual work. They are not options with ``required``, because Ansible
+#: would then reject a call that does not need one or takes it from another host, and would hide the role's advice.
+REQUIRED = {
+    "abort_recovery": ("dsm_confirm", "dsm_attested_by", "dsm_address"),
+    "backup_config": ("dsm_backup", "dsm_apply_config_argv"),
+    "backup_parts": ("dsm_escrow_recipients",),
+    "dr_node": ("dsm_confirm", "dsm_address", "dsm_backup_now_argv"),
+    "dr_restore": ("dsm_confirm", *_RESTORES),
+    "expand_cluster": ("dsm_address", "dsm_isolation"),
+    "join_node": ("dsm_confirm",),
+    "label_datacenters": ("dsm_datacenter",),
+    "open_service": (
+        *("dsm_confirm", "dsm_accepted_by", "dsm_address", "dsm_api_key", "dsm_open_service_steps"),
+        *("dsm_recovery_backup", "dsm_recovery_sources", "dsm_apply_config_argv"),
+    ),
+    "rehearsal": ("dsm_rehearsal_host", "dsm_rehearsal_allowed", *_RESTORES),
+    "replace_node": ("dsm_broken_node", "dsm_address"),
+}
+#: When a required variable is needed, by its name or by its role and name
+_CONDITIONS = {
+    "dsm_escrow_recipients": "unless `dsm_secrets_bundle` is set",
+    "dsm_isolation": "unless `dsm_isolate_argv` is set",
+    "dsm_recovery_backup": "unless `dsm_backup` is suitable",
+    "dsm_rehearsal_host": "unless `dsm_confirm` is set",
+    "expand_cluster dsm_isolation": "while the cluster is isolated, unless `dsm_isolate_argv` is set",
+    "join_node dsm_confirm": "unless `join_node_member` is set",
+    "label_datacenters dsm_datacenter": "unless `label_datacenters_labels` is set",
+}
 _FIRST_LINE = "      # `make pages` writes the rest of the description from the table of settings.\n"
 
 
 def list_variables(role: Path) -> list[variables.Variable]:
-    """Return the public variables in the files of a role and of its steps, in the order of the reference."""
+    """Return the public variables in the files of a role and of its steps.
+
+    The required ones come first, and the others follow in the order of the reference.
+    """
     files = [path for part in ("defaults", "tasks", "templates", "vars") for path in (role / part).rglob("*.*")]
     text = "".join(path.read_text("utf-8") for path in files)
     # The planner reads these in Python.
     names = set(REMOVED_OPTIONS.get(role.name, {}).values())
     if "carry_out_entry: " in text:
         for step, file in re.findall(r"(?m)^#   (\S+)  .*  (\S+\.yml)", text):
-            text += _read_with_includes(CARRY_OUT / "tasks" / file)
+            text += "".join(path.read_text("utf-8") for path in list_included_files(CARRY_OUT / "tasks" / file))
+            names.update(_list_settings_of_step(step))
             names.update(STEP_KINDS[step].needs if step in STEP_KINDS else ())
-        text += _read_definitions(text)
+        names.update(_list_role_settings(text), _ALSO_READ.get(role.name, ()))
     names.update(re.findall(r"'(dsm_\w+)' \| kmsops\.fortanix_dsm\._se", text))
     names.update(_list_settings_of_jobs(role.name))
     if "tasks_from: python.yml" in text:
         names.update(("dsm_store_venv", "dsm_store_wheelhouse"))
     if "'deliveries' | kmsops.fortanix_dsm._site" in text:
         names.add("dsm_backup_sources_group")
-    return [one for subject in variables.SUBJECTS.values() for one in subject if one.name in names]
+    required = REQUIRED.get(role.name, ())
+    others = [one for subject in variables.SUBJECTS.values() for one in subject if one.name in names - set(required)]
+    return [*(variables.BY_NAME[name] for name in required), *others]
 
 
 def read_jobs(role: str) -> str:
@@ -64,27 +115,38 @@ def read_jobs(role: str) -> str:
 
 
 def _list_settings_of_jobs(role: str) -> list[str]:
-    code = read_jobs(role).replace("task.api_ca", '"dsm_api_ca"').replace("task.accepted", '"dsm_accept"')
-    return re.findall(r"""["'](dsm_\w+)["']""", code)
+    return re.findall(r"""["'](dsm_\w+)["']""", _name_settings(read_jobs(role)))
 
 
-def _read_with_includes(path: Path, seen: tuple[Path, ...] = ()) -> str:
-    text = path.read_text("utf-8")
-    for how, name in re.findall(r"(import|include)_tasks:\s+(?:file: )?([\w./]+\.yml)", text):
-        file = ((path.parent if how == "import" else CARRY_OUT / "tasks") / name).resolve()
-        if file not in seen:
-            text += _read_with_includes(file, (*seen, path))
-    return text
+def _name_settings(code: str) -> str:
+    return code.replace("task.api_ca", '"dsm_api_ca"').replace("task.accepted", '"dsm_accept"')
 
 
-def _read_definitions(text: str) -> str:
-    """Return the definitions of the variables of ``carry_out`` that a text uses, directly or through each other."""
-    (settings,) = yaml.safe_load((CARRY_OUT / "tasks/settings.yml").read_bytes())
-    unused = {**yaml.safe_load((CARRY_OUT / "vars/main.yml").read_bytes()), **settings["ansible.builtin.set_fact"]}
-    found = ""
-    while used := unused.keys() & set(re.findall(r"\w+", text + found)):
-        found += "".join(yaml.safe_dump(unused.pop(name), default_style='"', width=9999) for name in used)
-    return found
+def _list_settings_of_step(step: str) -> list[str]:
+    """Return the settings in a step's builder, and in the functions that it calls directly or through each other."""
+    files = (*STEP_BUILDERS.glob("*.py"), JOBS / "steps/setting_source.py")
+    nodes = [node for path in files for node in ast.walk(ast.parse(path.read_text("utf-8")))]
+    unused = {node.name: ast.unparse(node) for node in nodes if isinstance(node, ast.FunctionDef)}
+    code = STEP_TASKS[step].__name__ if step in STEP_TASKS else ""
+    while called := unused.keys() & set(re.findall(r"\w+", code)):
+        code += "".join(f"\n{unused.pop(name)}" for name in called)
+    return re.findall(r"(?:read\w*|setting)\('(dsm_\w+)'", code)
+
+
+def _list_role_settings(text: str) -> list[str]:
+    """Return the settings behind the fields of ``__carry_out_settings`` that task files use."""
+    used = set(re.findall(r"__carry_out_settings\.(\w+)", text))
+    assignments = re.findall(r'(\w+) ?=.*"(dsm_\w+)"', _name_settings(read_jobs("carry_out")))
+    return [name for field, name in assignments if field in used]
+
+
+def _describe_variable(role: str, variable: variables.Variable) -> str:
+    name = variable.name
+    condition = _CONDITIONS.get(f"{role} {name}") or _CONDITIONS.get(name, "")
+    mark = f" ({f'required {condition}'.strip()})" if name in REQUIRED.get(role, ()) else ""
+    sentence = re.sub(r"\[([^]]+)\]\([^)]+\)", r"\1", variable.meaning).partition(". ")[0].rstrip(".")
+    where = " It has no effect in the inventory." if variable.is_command_only else ""
+    return re.sub(r"`([^`]+)`", r"C(\1)", f"`{name}`{mark}: {sentence}.{where}")
 
 
 def add_variables(role: Path, specification: str) -> str:
@@ -94,11 +156,9 @@ def add_variables(role: Path, specification: str) -> str:
     is_private = "short_description: (Private)" in specification
     if is_private or not read:
         return specification
-    lines = ["The role reads the following variables. Set them in the inventory, on the play or on the role."]
-    for variable in read:
-        sentence = re.sub(r"\[([^]]+)\]\([^)]+\)", r"\1", variable.meaning).partition(". ")[0].rstrip(".")
-        where = " It has no effect in the inventory." if variable.is_command_only else ""
-        lines.append(re.sub(r"`([^`]+)`", r"C(\1)", f"`{variable.name}`: {sentence}.{where}"))
+    order = ", beginning with the required ones" if role.name in REQUIRED else ""
+    lines = [f"The role reads the following variables{order}. Set them in the inventory, on the play or on the role."]
+    lines += [_describe_variable(role.name, variable) for variable in read]
     written = textwrap.indent(yaml.safe_dump(lines, width=140), " " * 6)
     end = specification.index("\n    version_added:") + 1
     return specification[:end] + _FIRST_LINE + written + specification[end:]

@@ -24,7 +24,7 @@ from .._plan.plan_types import ACCEPTED_BY_NAME
 from .._plan.planner_input import PlannerInput
 from .._settings.duration_settings import require_valid_step_durations
 from .._settings.setting_lookup import Evaluate, Settings
-from . import call_registry, permissions
+from . import call_notes, call_registry, permissions
 from .observation_cache import ObservationCache
 from .planner_observations import (
     choose_observation_window,
@@ -113,6 +113,7 @@ def make_plan(
     planned["progress"]["window"] = list(window)
     if role:
         planned["round"]["after"]["window"] = list(window)
+    call_notes.note_plan(known, planned)
     return planned
 
 

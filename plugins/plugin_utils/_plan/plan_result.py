@@ -27,7 +27,7 @@ from .facts.member_serials import list_member_serials
 from .facts.new_members import list_joined_members
 from .facts.site_facts import find_current_recovery, list_running_clusters
 from .facts.upgrade_facts import observe_site_upgrade
-from .goals.result_rules import check_expanded_copies, check_expanded_size, warn_of_copies
+from .goals.result_rules import check_expanded_copies, check_expanded_size
 from .messages import kept_copies_report, move_wording, plan_wording
 from .messages.host_states import build_host_state
 from .messages.plan_summary import build_plan_summary
@@ -115,7 +115,6 @@ def build_plan_result(params: Result, seen: PlannerInput, settings: StepSettings
             "too_small": [_serialize_refusal(refusal, seen.today) for refusal in check_expanded_size(goal, site)],
             "leftovers": _list_rehearsal_leftovers(run, seen, planned),
             "too_few_copies": [_serialize_refusal(one, seen.today) for one in check_expanded_copies(goal, site)],
-            "copy_warnings": [warning.as_dict() for warning in warn_of_copies(goal, site)],
         },
         "previous": params["after"],
         "progress": after.step,

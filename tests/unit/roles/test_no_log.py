@@ -55,6 +55,7 @@ SHOWING_JOBS = (
     "retention_check",
     "role_selection",
     "role_settings",
+    "role_summary",
     "round_plan",
     "setup_report",
     "shipment_plan",
