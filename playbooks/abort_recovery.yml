@@ -4,11 +4,8 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: abort_recovery
     dsm_if_outdated: follow
-    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_store_group] + ([] if __dsm_named_dr_host else [__dsm_dr_nodes_group]) }}"
-    dsm_needed_variables:
-      dsm_address: ["{{ __dsm_dr_host }}"]
-    dsm_runs_on: ["{{ __dsm_dr_host }}"]
     # This run may change which cluster is production.
     __dsm_tells_production: true
 
@@ -17,7 +14,7 @@
   vars: {__dsm_nodes_only: true}
 
 - name: Cancel a recovery after a false alarm
-  hosts: "{{ __dsm_dr_host }}"
+  hosts: "{{ 'dr_node' | kmsops.fortanix_dsm._site }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# plugins/plugin_utils/_inventory/playbook_needs.py lists what each playbook needs, by its name in __dsm_playbook.
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
 
@@ -15,9 +16,7 @@
   tasks:
     - name: Fail if the inventory or the limit is invalid for this playbook
       kmsops.fortanix_dsm.inventory_check:
-        matched: >-
-          {{ query('ansible.builtin.inventory_hostnames',
-                   'dsm_runs_on' | kmsops.fortanix_dsm._setting | default(['localhost', 'all'], true) | join(',')) }}
+        playbook: "{{ __dsm_playbook | default('') }}"
         is_status: "{{ __dsm_is_status | default(false) }}"
       no_log: false
       run_once: true

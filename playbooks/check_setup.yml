@@ -3,9 +3,7 @@
 ---
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
-  vars:
-    # The report lists mistyped names together with all other problems.
-    __dsm_tolerates_typos: true
+  vars: {__dsm_playbook: check_setup}
 
 - name: Begin the job, if this is one in AWX
   ansible.builtin.import_playbook: private/begin_awx_job.yml

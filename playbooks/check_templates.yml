@@ -3,12 +3,10 @@
 ---
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
-  vars:
-    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group] }}"
-    dsm_runs_on: "{{ [__dsm_nodes_group] }}"
+  vars: {__dsm_playbook: check_templates}
 
 - name: Check the commands without running them
-  hosts: "{{ __dsm_nodes_group }}:{{ __dsm_dr_nodes_group }}"
+  hosts: "{{ ['dsm_nodes_group', 'dsm_dr_nodes_group'] | map('kmsops.fortanix_dsm._setting') | join(':') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

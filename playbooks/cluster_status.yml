@@ -4,14 +4,12 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: cluster_status
     dsm_if_outdated: report
-    dsm_needed_groups: "{{ (__dsm_nodes | length > 0) | ternary([], [__dsm_dr_nodes_group]) }}"
-    dsm_runs_on: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group] }}"
     # Fetch the backup list together with the event log, which saves a module call.
     __dsm_needs_backups: true
     __dsm_tells_production: true
     __dsm_is_status: true
-    __dsm_tolerates_typos: true
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
@@ -25,7 +23,7 @@
 
 # The other hosts let the run continue to the status even if the store fails here.
 - name: Show whether production could be recovered now
-  hosts: "{{ __dsm_store_group }}:{{ __dsm_dr_nodes_group }}:{{ __dsm_spare_nodes_group }}:localhost"
+  hosts: "{{ ['dsm_store_group', 'dsm_dr_nodes_group', 'dsm_spare_nodes_group'] | map('kmsops.fortanix_dsm._setting') | join(':') }}:localhost"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -34,7 +32,7 @@
   tasks:
     - name: End the play on all hosts except a store that responds
       ansible.builtin.meta: end_host
-      when: __dsm_store_group not in group_names or inventory_hostname == __dsm_event_log.no_response | default('')
+      when: inventory_hostname not in 'stores' | kmsops.fortanix_dsm._site or inventory_hostname == __dsm_event_log.no_response | default('')
 
     - name: Check the recovery prerequisites
       ansible.builtin.import_role:
@@ -45,8 +43,8 @@
 # A limit may leave only standby nodes, but the status must still be shown.
 - name: Show the status of production
   hosts: >-
-    {{ ('status' | kmsops.fortanix_dsm._site).hosts + [__dsm_store_group]
-       + ([__dsm_dr_nodes_group, __dsm_spare_nodes_group] if ansible_limit is defined else []) }}
+    {{ ('status' | kmsops.fortanix_dsm._site).hosts + ['dsm_store_group' | kmsops.fortanix_dsm._setting]
+       + (['dsm_dr_nodes_group', 'dsm_spare_nodes_group'] | map('kmsops.fortanix_dsm._setting') | list if ansible_limit is defined else []) }}
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -4,12 +4,11 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: configure_backup
     dsm_if_outdated: refuse
-    dsm_needed_groups: "{{ [__dsm_nodes_group] }}"
-    dsm_runs_on: "{{ [__dsm_nodes_group] }}"
 
 - name: Compare config.yaml on all nodes
-  hosts: "{{ __dsm_nodes_group }}"
+  hosts: "{{ 'dsm_nodes_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -28,7 +27,7 @@
       register: __dsm_config_choice
 
 - name: Configure production backups
-  hosts: "{{ __dsm_nodes_group }}"
+  hosts: "{{ 'dsm_nodes_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]

@@ -5,12 +5,11 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: create_recovery_account
     dsm_if_outdated: refuse
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Check the scp version on the DR nodes and spare nodes
-  hosts: "{{ __dsm_standby | default('all:!all', true) }}"
+  hosts: "{{ 'standby' | kmsops.fortanix_dsm._site | default('all:!all', true) }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -51,7 +50,8 @@
         name: kmsops.fortanix_dsm.backup_store
         tasks_from: recovery_account.yml
       vars:
-        __backup_store_account: "{{ hostvars | kmsops.fortanix_dsm._read_account_options(inventory_hostname, __dsm_standby, __dsm_nodes) }}"
+        __backup_store_account: >-
+          {{ hostvars | kmsops.fortanix_dsm._read_account_options(inventory_hostname, 'standby' | kmsops.fortanix_dsm._site, __dsm_nodes) }}
         # Leave the rest of the store unchanged.
         __backup_store_is_partial: true
         backup_store_leave_timers: true

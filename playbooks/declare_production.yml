@@ -4,17 +4,14 @@
 # Corrects the event log, for example after the vendor rebuilt a cluster. Changes no cluster.
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
-  vars:
-    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_store_group] }}"
-    dsm_runs_on:
-      - "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
+  vars: {__dsm_playbook: declare_production}
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Record that the cluster in the inventory is production
-  hosts: "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
+  hosts: "{{ __dsm_store or 'localhost' }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

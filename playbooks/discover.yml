@@ -5,13 +5,12 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: discover
     dsm_if_outdated: follow
-    dsm_needed_groups: ["{{ 'groups_to_read' | kmsops.fortanix_dsm._choose_target | first }}"]
-    dsm_runs_on: "{{ dsm_needed_groups }}"
     __dsm_tells_production: true
 
 - name: Read a cluster and write its inventory
-  hosts: "{{ 'groups_to_read' | kmsops.fortanix_dsm._choose_target('dsm_home_nodes_group') | join(':') }}"
+  hosts: "{{ 'discovery_groups' | kmsops.fortanix_dsm._site | join(':') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -24,10 +23,7 @@
         rolespec_validate: false
       vars:
         # AWX jobs also connect to these hosts and need their host keys.
-        __discover_more_hosts: >-
-          {{ groups[__dsm_second_store_group] | default([]) + groups[__dsm_watch_group] | default([])
-             + ['dsm_control_host', 'dsm_api_host', 'dsm_isolate_host', 'dsm_open_service_host', 'dsm_client_host']
-             | map('kmsops.fortanix_dsm._setting') | select('in', groups['all']) | list }}
+        __discover_more_hosts: "{{ 'other_reached_hosts' | kmsops.fortanix_dsm._site }}"
 
     - name: Determine the operator's next step
       ansible.builtin.include_role:

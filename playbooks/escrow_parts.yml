@@ -4,12 +4,11 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: escrow_parts
     dsm_if_outdated: follow
-    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_store_group] }}"
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Store encrypted copies of config.yaml and the Kubernetes secrets
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -4,14 +4,8 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: expand_cluster
     dsm_if_outdated: follow
-    dsm_needed_groups:
-      # Either spare nodes or DR nodes are sufficient.
-      - "{{ (__dsm_spare_nodes | length > 0) | ternary(__dsm_spare_nodes_group, __dsm_dr_nodes_group) }}"
-      - "{{ __dsm_store_group }}"
-    dsm_needed_variables:
-      dsm_address: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
-    dsm_runs_on: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
@@ -19,7 +13,7 @@
 
 # Spares come first, so that the other DR nodes keep their own copy of the master key as long as possible.
 - name: Join spare nodes and other DR nodes to the restored cluster, one at a time
-  hosts: "{{ __dsm_spare_nodes_group }}:{{ __dsm_dr_nodes_group }}"
+  hosts: "{{ ['dsm_spare_nodes_group', 'dsm_dr_nodes_group'] | map('kmsops.fortanix_dsm._setting') | join(':') }}"
   serial: 1
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -43,7 +37,7 @@
           no_log: false
 
 - name: Check the size of the restored cluster
-  hosts: "{{ __dsm_spare_nodes_group }}:{{ __dsm_dr_nodes_group }}"
+  hosts: "{{ ['dsm_spare_nodes_group', 'dsm_dr_nodes_group'] | map('kmsops.fortanix_dsm._setting') | join(':') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -3,5 +3,4 @@
 ---
 - name: Move production back to the home site
   ansible.builtin.import_playbook: move_production.yml
-  vars:
-    __dsm_homeward: true
+  vars: {__dsm_playbook: fail_back}

@@ -4,12 +4,8 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: fail_over
     dsm_if_outdated: follow
-    __dsm_only_finishes: "{{ 'failover_member' | kmsops.fortanix_dsm._choose_target != '' and 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
-    dsm_needed_groups: "{{ [__dsm_nodes_group if __dsm_only_finishes else __dsm_dr_nodes_group, __dsm_store_group] }}"
-    dsm_needed_variables:
-      dsm_address: ["{{ __dsm_failover_host }}"]
-    dsm_runs_on: ["{{ __dsm_failover_host }}"]
     # Fetch the backup list together with the event log, which saves a module call.
     __dsm_needs_backups: true
 
@@ -19,15 +15,15 @@
 
 - name: Avoid a rollback node that the command has not named
   ansible.builtin.import_playbook: private/choose_dr_node.yml
+  vars: {__dsm_playbook: fail_over}
 
 - name: Restore the newest backup on the DR node, and redirect clients if dsm_open_service is set
-  hosts: "{{ 'chosen_dr_node' | kmsops.fortanix_dsm._site or __dsm_failover_host }}"
+  hosts: "{{ 'chosen_dr_node' | kmsops.fortanix_dsm._site or 'failover_node' | kmsops.fortanix_dsm._site }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:
-    __dsm_opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
     __dsm_recovery_began: "{{ hostvars.localhost.__dsm_began | kmsops.fortanix_dsm._from_host }}"
   tasks:
     - name: Fail over and sign the evidence
@@ -39,15 +35,15 @@
             # Readiness has checked these hosts, so role options in the inventory must not replace them.
             dr_restore_hosts: "{{ __dsm_dr_nodes }}"
             dr_restore_store: "{{ __dsm_store }}"
-          when: not __dsm_opens
+          when: not 'dsm_open_service' | kmsops.fortanix_dsm._setting
 
         - name: Redirect clients, record the acceptance and enable backups
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.open_service
           vars:
             open_service_store: "{{ __dsm_store }}"
-            __open_service_may_restore: "{{ not 'failover_member' | kmsops.fortanix_dsm._choose_target }}"
-          when: __dsm_opens
+            __open_service_may_restore: "{{ not 'failover_member' | kmsops.fortanix_dsm._site }}"
+          when: "'dsm_open_service' | kmsops.fortanix_dsm._setting"
       always:
         - name: Sign this run's events and report, even after a failure
           ansible.builtin.import_tasks: private/tasks/sign_recovery.yml

@@ -4,12 +4,10 @@
 # Timer job of a second store (role backup_store). Run replicate_backups first, which sets up the store.
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
-  vars:
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
+  vars: {__dsm_playbook: follow_store}
 
 - name: Replicate backups from the other store
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

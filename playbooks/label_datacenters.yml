@@ -4,12 +4,8 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: label_datacenters
     dsm_if_outdated: refuse
-    dsm_needed_groups: "{{ [__dsm_nodes_group] }}"
-    dsm_needed_variables:
-      dsm_datacenter: ["{{ __dsm_nodes_group }}"]
-    dsm_runs_on:
-      - "{{ __dsm_nodes | first | default('localhost') }}"
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml

@@ -4,12 +4,10 @@
 # Queries only the backup store, so it works while production and the DR nodes are down.
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
-  vars:
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
+  vars: {__dsm_playbook: list_backups}
 
 - name: List the stored backups
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -3,11 +3,7 @@
 ---
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
-  vars:
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    dsm_needed_variables:
-      dsm_address: "{{ __dsm_destination.hosts }}"
-    __dsm_decides_hosts: true
+  vars: {__dsm_playbook: move_production}
 
 - name: Check the destination of the move
   hosts: localhost:all

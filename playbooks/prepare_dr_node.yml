@@ -4,16 +4,11 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: prepare_dr_node
     dsm_if_outdated: refuse
-    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_backup_sources_group, __dsm_store_group] }}"
-    dsm_needed_variables:
-      dsm_address: ["{{ __dsm_dr_host }}"]
-      dsm_backup_source: ["{{ __dsm_backup_sources_group }}"]
-    dsm_runs_on: ["{{ __dsm_dr_host }}"]
-    __dsm_first: false
 
 - name: Prepare the store
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -30,14 +25,12 @@
   vars: {__dsm_nodes_only: true}
 
 - name: Prepare the DR nodes, one at a time
-  hosts: "{{ __dsm_dr_host }}"
+  hosts: "{{ 'dr_nodes_to_prepare' | kmsops.fortanix_dsm._site }}"
   serial: 1
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
-  vars:
-    __dsm_first: false
   tasks:
     - name: Join the node, take a golden backup, remove and wipe the node
       ansible.builtin.include_role:

@@ -4,13 +4,10 @@
 # Timer job of a store (role backup_store). On a controller that can reach the members, use ship_backups.
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
-  vars:
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
-    __dsm_tolerates_typos: true
+  vars: {__dsm_playbook: pull_backups}
 
 - name: Pull new backups without querying the members
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -4,15 +4,11 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: quorum_watch
     dsm_if_outdated: report
-    dsm_needed_groups:
-      - "{{ __dsm_nodes_group }}"
-      - "{{ __dsm_watch_group }}"
-    dsm_runs_on:
-      - "{{ __dsm_watch_group }}"
 
 - name: Watch the quorum of the cluster
-  hosts: "{{ __dsm_watch_group }}"
+  hosts: "{{ 'dsm_watch_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

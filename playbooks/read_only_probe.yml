@@ -4,7 +4,7 @@
 # Only uses the DSM API, so no inventory is needed.
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
-  vars: {__dsm_on_controller: true}
+  vars: {__dsm_playbook: read_only_probe}
 
 - name: Check that read-only mode behaves as documented
   hosts: localhost

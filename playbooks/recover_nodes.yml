@@ -4,9 +4,8 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: recover_nodes
     dsm_if_outdated: report
-    dsm_needed_groups: "{{ [__dsm_nodes_group] }}"
-    dsm_runs_on: "{{ [__dsm_nodes_group] }}"
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
@@ -15,7 +14,7 @@
   ansible.builtin.import_playbook: private/assess_site.yml
 
 - name: Wait until the production nodes have rejoined
-  hosts: "{{ ('status' | kmsops.fortanix_dsm._site).members + [__dsm_store_group] }}"
+  hosts: "{{ ('status' | kmsops.fortanix_dsm._site).members + ['dsm_store_group' | kmsops.fortanix_dsm._setting] }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -4,12 +4,8 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: rehearse
     dsm_if_outdated: refuse
-    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_backup_sources_group, __dsm_store_group] }}"
-    dsm_needed_variables:
-      dsm_address: ["{{ __dsm_dr_host }}"]
-    dsm_runs_on: ["{{ __dsm_dr_host }}"]
-    __dsm_preferred: "{{ __dsm_rehearsal_host }}"
     __dsm_needs_backups: true
 
 - name: Gather the state of all nodes
@@ -18,17 +14,14 @@
 
 - name: Choose the listed DR node with the oldest proof
   ansible.builtin.import_playbook: private/choose_dr_node.yml
-  vars:
-    __dsm_preferred: "{{ __dsm_rehearsal_host }}"
+  vars: {__dsm_playbook: rehearse}
 
 - name: Rehearse the recovery while production is running
-  hosts: "{{ 'chosen_dr_node' | kmsops.fortanix_dsm._site or __dsm_dr_host }}"
+  hosts: "{{ 'chosen_dr_node' | kmsops.fortanix_dsm._site or 'rehearsal_node' | kmsops.fortanix_dsm._site }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
-  vars:
-    __dsm_preferred: "{{ __dsm_rehearsal_host }}"
   tasks:
     - name: Rehearse and sign the evidence
       block:

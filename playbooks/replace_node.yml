@@ -4,19 +4,15 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: replace_node
     dsm_if_outdated: refuse
-    dsm_needed_groups: "{{ [__dsm_nodes_group] }}"
-    dsm_needed_variables:
-      dsm_address: ["{{ __dsm_new_node }}"]
-    dsm_runs_on: ["{{ __dsm_new_node }}"]
-    __dsm_decides_hosts: true
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Replace a broken node
-  hosts: "{{ __dsm_new_node }}"
+  hosts: "{{ 'new_node' | kmsops.fortanix_dsm._site }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

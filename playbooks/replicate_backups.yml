@@ -3,12 +3,10 @@
 ---
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
-  vars:
-    dsm_needed_groups: "{{ [__dsm_store_group, __dsm_second_store_group] }}"
-    dsm_runs_on: "{{ [__dsm_second_store_group] }}"
+  vars: {__dsm_playbook: replicate_backups}
 
 - name: Replicate backups to a second store
-  hosts: "{{ __dsm_second_store_group }}"
+  hosts: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

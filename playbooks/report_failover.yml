@@ -14,26 +14,24 @@
     ansible_connection: local
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    __dsm_workflow_job: "{{ awx_workflow_job_id | default(tower_workflow_job_id | default('')) }}"
   tasks:
     - name: Ask AWX what became of each step
-      ansible.builtin.import_tasks: private/tasks/read_awx_workflow.yml
+      kmsops.fortanix_dsm.awx_steps:
+        workflow_job: "{{ awx_workflow_job_id | default(tower_workflow_job_id | default('')) | string }}"
+      no_log: true
+      register: __dsm_awx_steps
 
     - name: Show how the failover ended
       kmsops.fortanix_dsm.show:
-        result: "{{ (['dsm_failover_ended' | kmsops.fortanix_dsm._setting] | select | list) + __dsm_time }}"
-        note: "{{ __dsm_steps + __dsm_unread }}"
+        # The step that has redirected the clients passes the time on.
+        result: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting, __dsm_time_to_serve | default('')] | select | list }}"
+        note: "{{ __dsm_awx_steps.notes }}"
         is_lasting: true
       no_log: false
-      vars:
-        # The step that has redirected the clients passes it on.
-        __dsm_time: "{{ [__dsm_time_to_serve | default('')] | select | list }}"
-        __dsm_steps: "{{ __dsm_awx_nodes.json.results | default([]) | kmsops.fortanix_dsm._format_workflow_steps(__dsm_awx_approvals.results | default([])) }}"
-        __dsm_unread: "{{ __dsm_awx_nodes | kmsops.fortanix_dsm._explain_unread_steps if __dsm_workflow_job else [] }}"
 
 - name: Show the state of all clusters
   ansible.builtin.import_playbook: cluster_status.yml
-  vars: {__dsm_on_controller: true}
+  vars: {__dsm_playbook: report_failover}
 
 # AWX reports a workflow as successful if its last step succeeds, even if an earlier one failed.
 - name: Let the workflow fail unless clients were redirected

@@ -4,18 +4,17 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: report_readiness
     dsm_if_outdated: report
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
     # Fetch the backup list together with the event log, so that the log is read only once.
     __dsm_needs_backups: true
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
     __dsm_tells_production: true
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
 
 - name: Report whether production could be recovered now
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -5,23 +5,19 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: save_former_production
     dsm_if_outdated: follow
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    dsm_runs_on:
-      - "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Save the client writes made to the former production cluster after its last backup
-  hosts: "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
+  hosts: "{{ __dsm_store or 'localhost' }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
-  vars:
-    __dsm_former: "{{ __dsm_event_log.folded | default({}) | kmsops.fortanix_dsm._find_former_production }}"
   tasks:
     - name: Ship the former production cluster's delivered backups
       ansible.builtin.import_tasks: private/tasks/ship_former_backups.yml

@@ -3,13 +3,11 @@
 ---
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
-  vars:
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
+  vars: {__dsm_playbook: schedule_jobs}
 
 # Runs on the store, because the store has the jobs' variables and a limit that selects a cluster excludes localhost.
 - name: Schedule the jobs on the controller
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -4,19 +4,16 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: ship_backups
     dsm_if_outdated: follow
-    dsm_needed_groups: "{{ [__dsm_backup_sources_group, __dsm_store_group] }}"
     # Fetch the backup list together with the event log, so that the log is read only once.
     __dsm_needs_backups: true
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
-    # A typo must not stop shipping. The run fails at its end instead.
-    __dsm_tolerates_typos: true
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
 
 - name: Set up the store
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -41,7 +38,7 @@
         __carry_out_ask: {reuse: 60}
 
 - name: Ship backups to the store
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

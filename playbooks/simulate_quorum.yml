@@ -4,7 +4,7 @@
 # Contacts no host. If dsm_layout is set, no inventory is needed.
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
-  vars: {__dsm_on_controller: true}
+  vars: {__dsm_playbook: simulate_quorum}
 
 - name: Simulate which failures a cluster layout survives
   hosts: localhost

@@ -4,24 +4,19 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: test_dr_node
     dsm_if_outdated: refuse
-    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group] }}"
-    dsm_needed_variables:
-      dsm_address: ["{{ __dsm_dr_host }}"]
-    dsm_runs_on: ["{{ __dsm_dr_host }}"]
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Run the vendor's commands on the empty DR node
-  hosts: "{{ __dsm_dr_host }}"
+  hosts: "{{ 'dr_node' | kmsops.fortanix_dsm._site }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
-  vars:
-    __dsm_answers_name: appliance-test.json
   tasks:
     - name: Test the node and clean up
       vars:

@@ -4,12 +4,11 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    __dsm_playbook: verify_backups
     dsm_if_outdated: report
-    dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Verify the integrity of stored backups
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

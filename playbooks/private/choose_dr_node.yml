@@ -12,8 +12,7 @@
   tasks:
     - name: Choose among the DR nodes, unless the command names one
       kmsops.fortanix_dsm.dr_node_choice:
-        default: "{{ __dsm_dr_host if __dsm_preferred is defined else __dsm_failover_host }}"
-        is_rehearsal: "{{ __dsm_preferred is defined }}"
+        is_rehearsal: "{{ __dsm_playbook == 'rehearse' }}"
       no_log: false
       run_once: true
       vars: {__dsm_just_observed: true}

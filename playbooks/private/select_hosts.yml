@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # The first play of every playbook. A play's `hosts` keyword cannot see inventory variables such as dsm_store_group, so this play
-# reads them for the filters in vars/hosts.yml. The play targets all hosts so that --limit cannot skip it, but opens no connections.
+# reads them for the _site and _setting filters. It targets all hosts so that --limit cannot skip it, but opens no connections.
 # The filter in `hosts` makes Ansible load the collection's filters once, in its main process. Otherwise, every task would reload
 # them in its own process, which takes up to a second.
 - name: Select the hosts
@@ -25,8 +25,5 @@
 
     - name: Select the cluster, and check the names of the -e options
       kmsops.fortanix_dsm.host_selection:
-        on_controller: "{{ __dsm_on_controller | default(false) }}"
-        decides_hosts: "{{ __dsm_decides_hosts | default(false) }}"
-        tolerates_typos: "{{ __dsm_tolerates_typos | default(false) }}"
-        deletes_backups: "{{ __dsm_deletes_backups | default(false) }}"
+        playbook: "{{ __dsm_playbook | default('') }}"
       no_log: false

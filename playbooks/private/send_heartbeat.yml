@@ -3,7 +3,7 @@
 ---
 # The play includes all hosts, because a failure on any of them fails the run. Its tasks run once, for the store.
 - name: Send the heartbeat
-  hosts: "{{ [__dsm_store_group, 'localhost', 'all'] }}"
+  hosts: "{{ ['dsm_store_group' | kmsops.fortanix_dsm._setting, 'localhost', 'all'] }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -6,7 +6,7 @@
   ansible.builtin.import_playbook: select_hosts.yml
 
 - name: Send a test heartbeat
-  hosts: "{{ __dsm_store_group }}"
+  hosts: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

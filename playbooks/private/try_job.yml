@@ -18,12 +18,12 @@
       ansible.builtin.fail:
         msg: The job's options select different hosts from this run. Select the cluster with -i, -e or --limit.
       no_log: false
-      when: (groups[__dsm_store_group] | default([]) + __dsm_nodes) | symmetric_difference(__dsm_scheduled_hosts) | length > 0
+      when: ('stores' | kmsops.fortanix_dsm._site + __dsm_nodes) | symmetric_difference(__dsm_scheduled_hosts) | length > 0
 
 - name: Test the prerequisites of a scheduled job
   hosts: >-
-    {{ [__dsm_store_group, __dsm_second_store_group, __dsm_backup_sources_group, __dsm_nodes_group, __dsm_dr_nodes_group]
-       | select('in', groups) | list }}
+    {{ ['dsm_store_group', 'dsm_second_store_group', 'dsm_backup_sources_group', 'dsm_nodes_group', 'dsm_dr_nodes_group']
+       | map('kmsops.fortanix_dsm._setting') | select('in', groups) | list }}
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -37,15 +37,10 @@
           -S none
 
     - name: Fail if a secret cannot be read
-      kmsops.fortanix_dsm.refuse:
-        reasons: "{{ __dsm_unreadable }}"
+      kmsops.fortanix_dsm.inventory_check:
+        readable: [dsm_api_key, dsm_backup, dsm_bucket_credentials, dsm_heartbeat_url, dsm_recovery_backup]
       no_log: false
-      when:
-        - inventory_hostname == __dsm_store
-        - __dsm_unreadable | length > 0
-      vars:
-        __dsm_unreadable: >-
-          {{ ['dsm_api_key', 'dsm_backup', 'dsm_bucket_credentials', 'dsm_heartbeat_url', 'dsm_recovery_backup'] | kmsops.fortanix_dsm._check_settings }}
+      when: inventory_hostname == __dsm_store
 
     - name: Log in, using sudo if the inventory requires it
       ansible.builtin.ping:

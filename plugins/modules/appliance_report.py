@@ -17,6 +17,16 @@ options:
     description: The hosts that were inspected.
     type: list
     elements: str
+  tested:
+    description: Instead, the results of the task's host before and after the reset of a test cluster.
+    type: list
+    elements: dict
+  created_in:
+    description: The seconds that it took to create the test cluster.
+    type: float
+  file_name:
+    description: The name of the file for the answers.
+    type: str
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.read_only
   - kmsops.fortanix_dsm.attributes
@@ -32,6 +42,10 @@ settings:
   description: The appliance settings with which the hosts can be read.
   returned: success
   type: dict
+path:
+  description: The file's path on the control host.
+  returned: if O(file_name) is set
+  type: str
 holds:
   description: Whether all assumptions hold.
   returned: success

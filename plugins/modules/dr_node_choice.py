@@ -13,9 +13,6 @@ description:
   - Chooses the DR node of a rehearsal or a failover, unless the command has named one.
   - Always runs on the controller.
 options:
-  default:
-    description: The node that the variables select.
-    type: str
   is_rehearsal:
     description: Whether the node is for a rehearsal, rather than for a failover.
     type: bool
@@ -27,7 +24,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Choose the DR node
   kmsops.fortanix_dsm.dr_node_choice:
-    default: oor-dsm1
+    is_rehearsal: true
 """
 
 RETURN = r""""""

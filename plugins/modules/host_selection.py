@@ -14,18 +14,9 @@ description:
     C(-e) options.
   - Always runs on the controller.
 options:
-  on_controller:
-    description: Whether the playbook runs on localhost, which the limit must then include.
-    type: bool
-  decides_hosts:
-    description: Whether a decision selects the hosts of the playbook, before any role runs.
-    type: bool
-  tolerates_typos:
-    description: Whether a mistyped option is only a warning.
-    type: bool
-  deletes_backups:
-    description: Whether the playbook deletes backups.
-    type: bool
+  playbook:
+    description: The collection's playbook whose needs are checked.
+    type: str
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.read_only
   - kmsops.fortanix_dsm.attributes

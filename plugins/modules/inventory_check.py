@@ -15,11 +15,14 @@ description:
   - Always runs on the controller.
 options:
   role:
-    description: The role whose needs are checked. A playbook declares its needs in variables such as
-      C(dsm_needed_groups).
+    description: The role whose needs are checked.
     type: str
-  matched:
-    description: The hosts that match C(dsm_runs_on).
+  playbook:
+    description: The collection's playbook whose needs are checked. Any other playbook declares its needs in variables
+      such as C(dsm_needed_groups).
+    type: str
+  readable:
+    description: Instead, check only that these settings can be read for the task's host.
     type: list
     elements: str
   is_status:

@@ -376,6 +376,16 @@ def test_check_mode_tells_what_is_new_and_creates_nothing(awx: Awx, place: Path)
     assert other.objects("organizations") == {} == other.objects("credential_types")
 
 
+def test_a_secret_that_no_task_sends_need_not_be_readable(awx: Awx, place: Path) -> None:
+    other = awx._replace(prefix=f"{awx.prefix}-other")
+    credentials = {"hosts": {"username": "ansible", "ssh_key_data": "{{ in_a_missing_vault }}"}, "git": None}
+    steps = [{"tasks": "{{ in_a_missing_vault }}"}]
+    done = run(place, other, "--check", dsm_awx_credentials=credentials, dsm_open_service_steps=steps)
+    assert done.returncode == 0 and f"credential: {other.prefix} SSH" in done.stdout, done.stdout
+    assert f"credential: {other.prefix} Git" not in done.stdout
+    assert "Cannot read dsm_open_service_steps" in done.stdout
+
+
 def test_a_wrong_token_is_told_with_what_to_do(awx: Awx, place: Path) -> None:
     done = run(place, awx._replace(token="no-token-of-this-awx"))
     told = " ".join(done.stdout.partition("SUMMARY")[2].split())

@@ -26,6 +26,7 @@ _READ_IN_JOBS = {
     "backup_verify": ("shipping/verification_plan.py",),
     "cluster_status": ("status/node_status.py", "observation/node_probes.py"),
     "discover": ("discovery/host_discovery.py", "discovery/host_keys.py", "discovery/site_commands.py"),
+    "expand_cluster": ("status/expansion_check.py",),
     "label_datacenters": ("upkeep/label_plan.py",),
     "quorum_watch": ("upkeep/watcher_plan.py",),
     "readiness": ("readiness/readiness_*.py", "observation/store_state.py"),

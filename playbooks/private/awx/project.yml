@@ -6,16 +6,16 @@
     - name: Create the project
       awx.awx.project:
         name: "{{ __dsm_awx_project }}"
-        organization: "{{ __dsm_awx_wish.organization }}"
+        organization: "{{ __dsm_awx.organization }}"
         scm_type: git
-        scm_url: "{{ __dsm_awx_wish.project_url }}"
+        scm_url: "{{ 'dsm_awx_project_url' | kmsops.fortanix_dsm._setting }}"
         credential: "{{ __dsm_awx.git | first | default(omit) }}"
         notification_templates_error: "{{ __dsm_awx.notify[__dsm_awx_project] }}"
 
     - name: Read the newest commit from Git
       awx.awx.project_update:
         name: "{{ __dsm_awx_project }}"
-        organization: "{{ __dsm_awx_wish.organization }}"
+        organization: "{{ __dsm_awx.organization }}"
         timeout: 600
       when: not ansible_check_mode
   rescue:

@@ -4,32 +4,23 @@
 # AWX creates the nodes first and links them afterwards. A launch in between would run all nodes at once, without approval. A
 # changed workflow is therefore created under a temporary name and compared with the kit before it replaces the old workflow.
 - name: Compare the workflow in AWX with the kit
-  ansible.builtin.set_fact:
-    __dsm_awx_same: "{{ __dsm_awx_workflow.nodes | kmsops.fortanix_dsm._is_workflow_complete(__dsm_awx_nodes) }}"
-  vars: &read
-    __dsm_awx_nodes: >-
-      {{ query('awx.awx.controller_api', 'workflow_job_template_nodes', return_all=true, request_timeout=60, query_params={
-           'workflow_job_template__name': __dsm_awx_name | default(__dsm_awx_workflow.name),
-           'workflow_job_template__organization__name': __dsm_awx_wish.organization}) }}
+  kmsops.fortanix_dsm.awx_workflow_check:
+    organization: "{{ __dsm_awx.organization }}"
+    workflow: "{{ __dsm_awx_workflow }}"
+  no_log: false
+  register: __dsm_awx_old
 
 - name: Remove any workflow left by an interrupted run
   awx.awx.workflow_job_template:
     name: "{{ __dsm_awx_workflow.unfinished }}"
-    organization: "{{ __dsm_awx_wish.organization }}"
+    organization: "{{ __dsm_awx.organization }}"
     state: absent
-  when:
-    - not __dsm_awx_same
-    - not ansible_check_mode
-    # Keep a complete workflow that only needs renaming: it holds the roles of the old workflow, which has been deleted.
-    - __dsm_awx_workflow.exists or not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm._is_workflow_complete(__dsm_awx_nodes))
-  vars: &unfinished
-    <<: *read
-    __dsm_awx_name: "{{ __dsm_awx_workflow.unfinished }}"
+  when: __dsm_awx_old.starts_over and not ansible_check_mode
 
 - name: Create the workflow under a temporary name, or update its survey
   awx.awx.workflow_job_template:
-    name: "{{ __dsm_awx_workflow.name if __dsm_awx_same else __dsm_awx_workflow.unfinished }}"
-    organization: "{{ __dsm_awx_wish.organization }}"
+    name: "{{ __dsm_awx_workflow.name if __dsm_awx_old.is_same else __dsm_awx_workflow.unfinished }}"
+    organization: "{{ __dsm_awx.organization }}"
     description: "{{ __dsm_awx_workflow.description }}"
     # Variables outside the survey would be passed to every step. With dsm_confirm, any step could wipe a host.
     ask_variables_on_launch: false
@@ -40,55 +31,46 @@
     notification_templates_approvals: "{{ __dsm_awx.notify[__dsm_awx_workflow.name].approvals }}"
     notification_templates_started: "{{ __dsm_awx.notify[__dsm_awx_workflow.name].started }}"
     notification_templates_success: "{{ __dsm_awx.notify[__dsm_awx_workflow.name].success }}"
-    workflow_nodes: "{{ omit if __dsm_awx_same else __dsm_awx_workflow.nodes }}"
-  when: __dsm_awx_same or not ansible_check_mode
+    workflow_nodes: "{{ omit if __dsm_awx_old.is_same else __dsm_awx_workflow.nodes }}"
+  when: __dsm_awx_old.is_same or not ansible_check_mode
 
 - name: Replace the old workflow
   when:
-    - not __dsm_awx_same
+    - not __dsm_awx_old.is_same
     - not ansible_check_mode
   block:
     - name: Fail if AWX has not saved every step and every link
-      kmsops.fortanix_dsm.refuse:
-        reasons:
-          - code: WORKFLOW_INCOMPLETE
-            message: AWX did not save "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so this workflow will not be used
-            remedy: rerun this playbook. If the error persists, compare the steps in AWX with playbooks/vars/awx_kit.yml
-        is_refusal: false
+      kmsops.fortanix_dsm.awx_workflow_check:
+        organization: "{{ __dsm_awx.organization }}"
+        workflow: "{{ __dsm_awx_workflow }}"
+        is_replacement: true
       no_log: false
-      when: not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm._is_workflow_complete(__dsm_awx_nodes))
-      vars: *unfinished
-
-    - name: Read the role assignments of the old workflow
-      ansible.builtin.import_tasks: holders.yml
-      vars:
-        __dsm_awx_roles: "{{ __dsm_awx_workflow.roles }}"
+      register: __dsm_awx_new
 
     # Select the workflow by ID, because other organisations may use the same name, and users and teams may belong to those
     # organisations.
     - name: Copy the role assignments to the new workflow
       awx.awx.role:
-        role: "{{ __dsm_awx_role.role }}"
-        users: "{{ __dsm_awx_role.users }}"
-        teams: "{{ __dsm_awx_role.teams }}"
-        workflows: ["{{ __dsm_awx_nodes[0].workflow_job_template }}"]
-      loop: "{{ __dsm_awx_held }}"
-      loop_control: {loop_var: __dsm_awx_role, label: "{{ __dsm_awx_role.role }}"}
-      vars: *unfinished
+        role: "{{ __dsm_awx_item.role }}"
+        users: "{{ __dsm_awx_item.users }}"
+        teams: "{{ __dsm_awx_item.teams }}"
+        workflows: ["{{ __dsm_awx_new.id }}"]
+      loop: "{{ __dsm_awx_new.holders }}"
+      loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.role }}"}
 
     - name: Remove the old workflow
       block:
         - name: Remove the old workflow
           awx.awx.workflow_job_template:
             name: "{{ __dsm_awx_workflow.name }}"
-            organization: "{{ __dsm_awx_wish.organization }}"
+            organization: "{{ __dsm_awx.organization }}"
             state: absent
       rescue:
         # AWX refuses to delete a running workflow. In that case, the old workflow is left unchanged.
         - name: Remove the new workflow
           awx.awx.workflow_job_template:
             name: "{{ __dsm_awx_workflow.unfinished }}"
-            organization: "{{ __dsm_awx_wish.organization }}"
+            organization: "{{ __dsm_awx.organization }}"
             state: absent
 
         - name: Fail because the workflow is running
@@ -106,4 +88,4 @@
       awx.awx.workflow_job_template:
         name: "{{ __dsm_awx_workflow.unfinished }}"
         new_name: "{{ __dsm_awx_workflow.name }}"
-        organization: "{{ __dsm_awx_wish.organization }}"
+        organization: "{{ __dsm_awx.organization }}"

@@ -8,6 +8,7 @@
     - name: Compare the findings with the assumptions
       kmsops.fortanix_dsm.appliance_report:
         hosts: "{{ ansible_play_hosts_all }}"
+        file_name: appliance-answers.json
       register: __dsm_appliance_report
 
     - name: Fail if no appliance has responded
@@ -27,7 +28,7 @@
       kmsops.fortanix_dsm.show:
         result: "{{ __dsm_appliance_report.summary }}"
         table: "{{ __dsm_appliance_report.to_paste }}"
-        report: "{{ __dsm_answers.report }}"
-        next: "{{ __dsm_answers.next }}"
+        report: "{{ __dsm_appliance_report.report }}"
+        next: "{{ __dsm_appliance_report.next }}"
         severity: "{{ __dsm_appliance_report.holds | ternary('good', 'caution') }}"
       no_log: false

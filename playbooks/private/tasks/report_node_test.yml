@@ -12,25 +12,24 @@
   when: not ansible_check_mode
   block:
     - name: Compare the findings with the assumptions
-      ansible.builtin.set_fact:
-        __dsm_appliance_report: >-
-          {{ carry_out_inspected | kmsops.fortanix_dsm._build_test_report(
-               inventory_hostname, hostvars[inventory_hostname], carry_out_created.seconds) }}
+      kmsops.fortanix_dsm.appliance_report:
+        tested: "{{ carry_out_inspected }}"
+        created_in: "{{ carry_out_created.seconds }}"
+        file_name: appliance-test.json
+      register: __dsm_appliance_report
 
     - name: Write the answers to a file
       ansible.builtin.import_tasks: write_answers.yml
 
     - name: Show the findings
       kmsops.fortanix_dsm.show:
-        result: "{{ ([__dsm_passed] if __dsm_appliance_report.holds else []) + __dsm_appliance_report.summary }}"
+        result: "{{ __dsm_appliance_report.summary }}"
         warning: "{{ carry_out_blocked | default([]) }}"
         table: "{{ [] if __dsm_appliance_report.holds else __dsm_appliance_report.to_paste }}"
-        report: "{{ __dsm_answers.report }}"
-        next: "{{ __dsm_answers.next }}"
+        report: "{{ __dsm_appliance_report.report }}"
+        next: "{{ __dsm_appliance_report.next }}"
         severity: "{{ __dsm_appliance_report.holds | ternary('good', 'bad') }}"
       no_log: false
-      vars:
-        __dsm_passed: "Passed on {{ inventory_hostname }}: create and reset work, and the node is empty again."
 
     - name: Fail if an assumption is wrong
       kmsops.fortanix_dsm.refuse:

@@ -3,17 +3,17 @@
 ---
 # If the former production nodes were destroyed, these are that cluster's last backups.
 - name: Ship the former production cluster's delivered backups
-  when: __dsm_former | length > 0
+  when: "'former_production' | kmsops.fortanix_dsm._site | length > 0"
   block:
     - name: Pull, store and verify the pending backups
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship
       vars:
         backup_ship_members: []
-        backup_ship_sources: "{{ 'dsm_former_sources' | kmsops.fortanix_dsm._setting | default(__dsm_deliveries, true) }}"
+        backup_ship_sources: "{{ 'dsm_former_sources' | kmsops.fortanix_dsm._setting | default('deliveries' | kmsops.fortanix_dsm._site, true) }}"
         __backup_ship_cluster_id: "{{ __dsm_event_log.cluster_id }}"
         __backup_ship_now: false
-        __backup_ship_silent_cluster: "{{ __dsm_former }}"
+        __backup_ship_silent_cluster: "{{ 'former_production' | kmsops.fortanix_dsm._site }}"
 
     - name: Show the shipped backups
       kmsops.fortanix_dsm.show:

@@ -1,16 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Shows and writes the report in __dsm_appliance_report. The play sets the file's name in __dsm_answers_name.
+# Shows and writes the report in __dsm_appliance_report.
 - name: Show the details of each assumption
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_appliance_report.details }}"
   no_log: false
-
-- name: Locate the answers file
-  kmsops.fortanix_dsm.answers_file:
-    name: "{{ __dsm_answers_name }}"
-  register: __dsm_answers
 
 - name: Write the answers file
   when: not ansible_check_mode
@@ -21,7 +16,7 @@
   block:
     - name: Create the directory for reports
       ansible.builtin.file:
-        path: "{{ __dsm_answers.path | dirname }}"
+        path: "{{ __dsm_appliance_report.path | dirname }}"
         state: directory
         mode: '0755'
       when: "'dsm_report_directory' | kmsops.fortanix_dsm._setting | length > 0"
@@ -29,6 +24,6 @@
     - name: Write the answers
       ansible.builtin.copy:
         content: "{{ __dsm_appliance_report.file }}"
-        dest: "{{ __dsm_answers.path }}"
+        dest: "{{ __dsm_appliance_report.path }}"
         mode: '0600'
       diff: false

@@ -501,7 +501,11 @@ def choose_target_hosts(
         for candidate in hosts:
             if confirm == candidate.lower():
                 return candidate
-            if candidate in hostvars and confirm == str(hostvars[candidate].get("dsm_node_name") or "").lower():
+            if candidate not in hostvars:
+                continue
+            # The inventory check reports a name that cannot be read.
+            known = host_variables.evaluate_variables(hostvars[candidate], ["dsm_node_name"])
+            if confirm == str(known.get("dsm_node_name") or "").lower():
                 return candidate
     return hosts[0] if hosts and first else group
 

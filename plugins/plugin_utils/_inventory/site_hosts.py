@@ -8,8 +8,6 @@ from __future__ import annotations
 
 import typing as t
 
-import jinja2
-
 from .._settings import run_state, setting_lookup
 from .._settings.selected_hosts import SelectedHosts
 from .._shipping.known_sources import merge_sources, select_sources_in_use
@@ -24,7 +22,7 @@ _USUAL_GROUPS = ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_backup_sou
 
 
 class SiteHosts:
-    """The parts of the site. Each property is available to templates through :func:`read_site_part`."""
+    """The parts of the site. Each property is available to templates through the ``_site`` filter."""
 
     def __init__(self, variables: t.Mapping[str, t.Any], settings: setting_lookup.Settings) -> None:
         self._hostvars = variables.get("hostvars") or {}
@@ -220,11 +218,3 @@ class SiteHosts:
     @property
     def _compared(self) -> CurrentProduction:
         return run_state.read_record(CurrentProduction)
-
-
-@setting_lookup.reads_undefined
-@jinja2.pass_context
-def read_site_part(context: t.Any, name: str) -> t.Any:
-    """Return a property of :class:`SiteHosts`: ``'dr_nodes' | kmsops.fortanix_dsm._site``."""
-    with setting_lookup.refuse_in_template():
-        return getattr(SiteHosts(context, setting_lookup.build_template_settings(context)), name)

@@ -1,73 +1,116 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-# This plugin util is PRIVATE to the collection. It can change at any time.
-"""Chooses the hosts that a playbook acts on, from the operator's decisions and the inventory."""
+
+"""Selects the hosts that a playbook acts on."""
 
 from __future__ import annotations
 
 import typing as t
 
-import jinja2
-
 from ...module_utils._base.names import parse_item_list
-from .._settings import setting_lookup
 from . import discovery
 from .inventory_filters import choose_target_hosts, resolve_move_destination
+from .rehearsal_hosts import parse_rehearsal_hosts
 from .site_hosts import SiteHosts
 
+#: The variable in which a playbook gives its name to the playbooks that it imports
+_PLAYBOOK = "__dsm_playbook"
+_COMMAND_HOSTS = ("dsm_control_host", "dsm_api_host", "dsm_isolate_host", "dsm_open_service_host", "dsm_client_host")
 
-class TargetHosts:
-    """Each method is available to templates through :func:`choose_target`."""
 
-    def __init__(self, variables: t.Mapping[str, t.Any], settings: setting_lookup.Settings) -> None:
-        self._hostvars = variables.get("hostvars") or {}
-        self._groups = variables["groups"]
-        self._settings = settings
-        self._site = SiteHosts(variables, settings)
+class TargetHosts(SiteHosts):
+    """The parts of the site, and the hosts that the command and the inventory select among them.
 
-    def dr_node(self, preferred: str = "", first: bool = True) -> str:
-        """Return the specified, preferred or confirmed DR node. Otherwise, return the first one or the whole group."""
-        return self._choose_in("dsm_dr_nodes", preferred, first)
+    If a group is empty, its name takes the place of a host, because a play's ``hosts`` keyword must not be empty.
+    """
 
+    @property
+    def named_dr_node(self) -> str:
+        """``dsm_dr_host``, or "" if it is not set."""
+        return str(self._read("dsm_dr_host"))
+
+    @property
+    def dr_node(self) -> str:
+        """The specified or confirmed DR node, or else the first one."""
+        return self._choose_in("dsm_dr_nodes")
+
+    @property
+    def dr_nodes_to_prepare(self) -> str:
+        """The specified or confirmed DR node, or else the whole group."""
+        return self._choose_in("dsm_dr_nodes", first=False)
+
+    @property
+    def listed_rehearsal_hosts(self) -> list[str]:
+        """The names in ``dsm_rehearsal_host``, the DR node first."""
+        return parse_rehearsal_hosts(self._read("dsm_rehearsal_host"))
+
+    @property
+    def rehearsal_node(self) -> str:
+        """The default DR node of a rehearsal. ``dsm_rehearsal_host`` takes precedence over ``dsm_confirm``."""
+        return self._choose_in("dsm_dr_nodes", next(iter(self.listed_rehearsal_hosts), ""))
+
+    @property
     def failover_member(self) -> str:
-        """Return the specified member if the inventory already lists the new production and no DR node, or ""."""
-        member = self._choose_in("dsm_nodes", "", first=False)
-        return member if member in self._site.nodes and not self._site.dr_nodes else ""
+        """The specified member if the inventory already lists the new production and no DR node, or ""."""
+        member = self._choose_in("dsm_nodes", first=False)
+        return member if member in self.nodes and not self.dr_nodes else ""
 
+    @property
+    def failover_node(self) -> str:
+        """The default host of a failover. Once the inventory has no DR node left, a failover finishes on a member."""
+        return self.failover_member or self.dr_node
+
+    @property
+    def only_finishes_failover(self) -> bool:
+        return bool(self.failover_member and self._settings.value_of_play("dsm_open_service"))
+
+    @property
     def new_node(self) -> str:
-        """Return the host that replaces a broken node. If only the hardware was exchanged, it has the same name."""
+        """The host that replaces a broken node. If only the hardware was exchanged, it has the same name."""
         return str(self._read("dsm_new_node") or self._read("dsm_broken_node") or "localhost")
 
-    def home_nodes(self) -> list[str]:
-        return self._site.home_nodes or self._site.nodes
+    @property
+    def failback_nodes(self) -> list[str]:
+        return self.home_nodes or self.nodes
 
+    @property
     def dead_nodes(self) -> list[str]:
         return list(parse_item_list(self._read("dsm_also_dead"), " ,\n"))
 
-    def destination(self, is_failback: bool) -> dict[str, list[str]]:
-        """Return the ``hosts`` that production moves to, and any ``unknown`` names."""
-        pattern = self.home_nodes() if is_failback else self._read("dsm_move_to")
-        return resolve_move_destination(self._groups, pattern, self.dead_nodes())
+    @property
+    def move_destination(self) -> dict[str, list[str]]:
+        """The ``hosts`` that production moves to, and any ``unknown`` names."""
+        is_failback = self._variables.get(_PLAYBOOK) == "fail_back"
+        pattern = self.failback_nodes if is_failback else self._read("dsm_move_to")
+        return resolve_move_destination(self._groups, pattern, self.dead_nodes)
 
-    def groups_to_read(self, *more: str) -> list[str]:
-        """Return the groups that every inventory has, and the other groups that these variables specify."""
-        names = [self._site.group_names[group] for group in discovery.GROUPS] + [self._read(name) for name in more]
-        return discovery.select_groups_to_read(self._groups, self._site.group_names["dsm_nodes"], names)
+    @property
+    def spare_nodes_outside_play(self) -> list[str]:
+        return [host for host in self.spare_nodes if host not in self._variables["ansible_play_hosts_all"]]
 
-    def _choose_in(self, group: str, preferred: str, first: bool) -> str:
-        name = self._site.group_names[group]
+    @property
+    def discovery_groups(self) -> list[str]:
+        """The groups whose hosts ``discover`` and ``check_appliance`` inspect."""
+        return self._list_groups_to_read("dsm_home_nodes_group")
+
+    @property
+    def other_reached_hosts(self) -> list[str]:
+        """The hosts that jobs connect to, besides those that ``discover`` inspects."""
+        given = [self._settings.value_of_play(name) for name in _COMMAND_HOSTS]
+        known = [host for host in given if host in self._groups["all"]]
+        return [*self.second_stores, *self._settings.list_hosts("dsm_watch_group"), *known]
+
+    def _list_groups_to_read(self, variable: str) -> list[str]:
+        """Return the groups that every inventory has, and the group that a variable specifies."""
+        names = [*(self.group_names[group] for group in discovery.GROUPS), self._read(variable)]
+        return discovery.select_groups_to_read(self._groups, self.group_names["dsm_nodes"], names)
+
+    def _choose_in(self, group: str, preferred: str = "", first: bool = True) -> str:
+        name = self.group_names[group]
         confirmed = preferred or self._read("dsm_confirm")
         return choose_target_hosts(self._hostvars, self._groups, name, self._read("dsm_dr_host"), confirmed, first)
 
     def _read(self, name: str) -> t.Any:
         """Return a setting, wherever the inventory sets it. A play's ``hosts`` keyword cannot see the inventory."""
         return self._settings.value_for(None, name, anywhere=True)
-
-
-@setting_lookup.reads_undefined
-@jinja2.pass_context
-def choose_target(context: t.Any, name: str, *arguments: object) -> object:
-    """Call a method of :class:`TargetHosts`: ``'new_node' | kmsops.fortanix_dsm._choose_target``."""
-    with setting_lookup.refuse_in_template():
-        return getattr(TargetHosts(context, setting_lookup.build_template_settings(context)), name)(*arguments)

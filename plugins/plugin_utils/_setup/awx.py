@@ -333,7 +333,7 @@ def plan_awx_objects(kit: Data, wish: Data, site: InventoryValues, found: Data) 
             templates[key]["name"] for key, entry in kit["job_templates"].items() if entry.get("quiet")
         ],
         "report_templates": [templates[workflow["report"]]["name"] for workflow in kit["workflows"]],
-        "warnings": [warning.as_dict() for warning in _list_host_key_warnings(wish, site)],
+        "host_key_warnings": [warning.as_dict() for warning in _list_host_key_warnings(wish, site)],
         "roles_in_organization": _read_role_ids(existing["organizations"], organization),
     }
 
@@ -515,21 +515,6 @@ def _read_role_ids(found: t.Iterable[Data], name: str) -> dict[str, int]:
     summary: Data = next((one.get("summary_fields") or {} for one in found if one["name"] == name), {})
     roles = summary.get("object_roles") or {}
     return {re.sub("_role$", "", field): role["id"] for field, role in roles.items()}
-
-
-def list_role_holders(answers: t.Iterable[Data]) -> list[dict[str, t.Any]]:
-    """Return each assigned ``role``, with the IDs of its ``users`` and ``teams``, and their ``names``.
-
-    :param answers: the results of ``playbooks/private/awx/holders.yml``
-    """
-    held = []
-    for answer in answers:
-        holders = answer["ansible_facts"]["__dsm_awx_holders"]
-        ids = {kind: [str(holder["id"]) for holder in holders[kind]] for kind in ("users", "teams")}
-        names = [user["username"] for user in holders["users"]] + [team["name"] for team in holders["teams"]]
-        if names:
-            held.append({"role": holders["role"], **ids, "names": names})
-    return held
 
 
 def _build_job_templates(templates: Data, variables: Data, wanted: Data) -> list[dict[str, t.Any]]:

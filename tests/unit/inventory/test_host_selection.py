@@ -14,6 +14,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import read_ways
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import pasteable_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.host_selection import read_host_selection
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.playbook_needs import (
+    PLAYBOOK_NEEDS,
+    PlaybookNeeds,
+)
 
 PROD, STAGING = ["dr.prod", "node.prod", "store.prod"], ["dr.staging", "node.staging", "store.staging"]
 KINDS = ("dr_nodes", "nodes", "store")
@@ -90,5 +94,5 @@ def test_other_commands_keep_a_limit_only_as_far_as_it_chooses_the_cluster() -> 
 
 def test_the_limit_has_localhost_for_each_playbook_that_runs_there() -> None:
     for path in ROOT.glob("playbooks/*.yml"):
-        added = ",localhost" if "__dsm_on_controller" in path.read_text("utf-8") else ""
+        added = ",localhost" if PLAYBOOK_NEEDS.get(path.stem, PlaybookNeeds()).on_controller else ""
         assert pasteable_commands.format_cluster_limit("prod:&eu", path.stem) == f" --limit 'prod:&eu{added}'"

@@ -21,6 +21,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
 #: The jobs that show messages or refuse. Their modules still follow the setting.
 SHOWING_JOBS = (
     "account_announcement",
+    "awx_import_check",
+    "awx_role_check",
+    "awx_settings_check",
+    "awx_workflow_check",
     "backup_outlook",
     "cleaning_proof",
     "command_check",
@@ -29,6 +33,7 @@ SHOWING_JOBS = (
     "delivery_listing",
     "dr_node_choice",
     "environment_failure",
+    "expansion_check",
     "first_answer",
     "heartbeat_check",
     "host_selection",

@@ -13,6 +13,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.failures import read_failure
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.status import expansion_check
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import failed_commands
 
 LOOK = Way("check the status", build_command("cluster_status"))
@@ -56,7 +57,7 @@ def test_an_expansion_reports_each_cause_once(
     size: int, target: int, steps: str, fails: bool, is_fragile: bool
 ) -> None:
     hostvars = {"s1": build_host(steps), "s2": build_host(steps), "dr1": {"expand_cluster_plan": {"nodes": "n" * size}}}
-    failure = read_failure(reason_wording.build_expansion_failure(hostvars, hostvars, target))
+    failure = read_failure(expansion_check.build_expansion_failure(hostvars, hostvars, target))
     assert failure.problems == (SLOW,) * fails
     assert bool(failure.introduction) == (0 < size < target)
     assert bool(failure.notes) == is_fragile

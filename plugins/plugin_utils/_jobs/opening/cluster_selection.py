@@ -14,6 +14,7 @@ from ..._action import ansible_internals, call_registry
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
 from ..._inventory import host_selection
+from ..._inventory.playbook_needs import PLAYBOOK_NEEDS
 from ..._inventory.site_records import CurrentProduction
 from ..._plan.observe.host_reports import Result
 from ..._settings import run_state, value_origins
@@ -30,10 +31,7 @@ _CONTROLLER_EXCLUDED = Problem(
 
 @dataclass(frozen=True)
 class SelectionOptions:
-    on_controller: bool = False
-    decides_hosts: bool = False
-    tolerates_typos: bool = False
-    deletes_backups: bool = False
+    playbook: str = ""
 
 
 @dataclass(frozen=True)
@@ -42,16 +40,17 @@ class RoleSelectionOptions:
 
 
 def select_for_playbook(task: JobTask, options: SelectionOptions) -> JobResult:
+    needs = PLAYBOOK_NEEDS[options.playbook]
     problems = _record_selection(task, task.play_hosts, str(task.variables.get("ansible_limit") or ""))
     # An inventory may list the controller as 127.0.0.1.
     is_controller_excluded = task.hostvars["localhost"]["inventory_hostname"] not in task.play_hosts
-    if options.on_controller and is_controller_excluded:
+    if needs.on_controller and is_controller_excluded:
         problems.append(_CONTROLLER_EXCLUDED)
-    if options.decides_hosts:
+    if needs.decides_hosts:
         problems += ansible_internals.check_internals(task.hostvars)
     if problems:
         return JobResult(refusals=problems)
-    return check_option_names(task, options.tolerates_typos, options.deletes_backups)
+    return check_option_names(task, needs.tolerates_typos, needs.deletes_backups)
 
 
 def select_for_role(task: JobTask, options: RoleSelectionOptions) -> JobResult:

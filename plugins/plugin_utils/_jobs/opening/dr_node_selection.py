@@ -17,6 +17,7 @@ from ..._action import plan_call, planner_observations
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
 from ..._inventory.rehearsal_hosts import ChosenHosts, expands_rehearsal, find_standby_host, parse_rehearsal_hosts
+from ..._inventory.target_hosts import TargetHosts
 from ..._plan.facts.upgrade_facts import Upgrade, observe_site_upgrade
 from ..._plan.next_steps.dr_node_choice import choose_failover_node, choose_rehearsal_node
 from ..._plan.next_steps.situation import Situation
@@ -30,7 +31,6 @@ _IS_PINNED = "__dsm_rehearses_on_first"
 
 @dataclass(frozen=True)
 class DrNodeOptions:
-    default: str = ""
     is_rehearsal: bool = False
 
 
@@ -41,9 +41,10 @@ class _Observed(t.NamedTuple):
 
 def select_dr_node(task: JobTask, options: DrNodeOptions) -> JobResult:
     """Record the hosts on which the next play runs."""
+    site = TargetHosts(task.variables, task.settings)
     if options.is_rehearsal:
-        return _select_rehearsal_hosts(task, options.default)
-    run_state.write_record(ChosenHosts(_select_failover_node(task, options.default)))
+        return _select_rehearsal_hosts(task, site.rehearsal_node)
+    run_state.write_record(ChosenHosts(_select_failover_node(task, site.failover_node)))
     return JobResult()
 
 

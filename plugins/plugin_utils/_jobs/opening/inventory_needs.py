@@ -7,13 +7,16 @@
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 
 from ....module_utils._base.problems import Problem
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
+from ..._action.lookups import run_lookup
 from ..._common.summary_fields import SummaryFields
 from ..._inventory import inventory_filters
+from ..._inventory.playbook_needs import PLAYBOOK_NEEDS, Groups, InventoryNeeds
+from ..._inventory.target_hosts import TargetHosts
 from ..._output.task_results import TaskMessage
 from ..._settings import value_checks
 from ..._settings.role_needs import ROLE_NEEDS
@@ -25,27 +28,41 @@ _TIME_INVALID = "TIME_INVALID"
 @dataclass(frozen=True)
 class InventoryOptions:
     role: str = ""
-    matched: t.Sequence[str] = ()
+    playbook: str = ""
+    readable: t.Sequence[str] = ()
     is_status: bool = False
 
 
 def check_inventory(task: JobTask, options: InventoryOptions) -> JobResult:
     if options.role:
         return JobResult(refusals=_check_for_role(task, options.role), accepted=task.accepted)
+    if options.readable:
+        return JobResult(refusals=list(task.settings.check_values(task.host, options.readable).values()))
+    needs = _read_playbook_needs(task, options.playbook)
+    pattern = ",".join(map(str, needs.runs_on)) or "localhost,all"
     problems = _list_problems(
         task,
-        task.setting("dsm_needed_groups"),
-        task.setting("dsm_needed_variables"),
+        needs.groups,
+        needs.variables,
         host=task.setting("dsm_dr_host", anywhere=True),
         in_play=task.play_hosts,
         limit=task.variables.get("ansible_limit") or "",
-        runs_on=task.setting("dsm_runs_on"),
-        matched=options.matched,
+        runs_on=needs.runs_on,
+        matched=run_lookup(task, "ansible.builtin.inventory_hostnames", pattern),
     )
     warnings = [problem for problem in problems if options.is_status and problem.code == _TIME_INVALID]
     errors = [problem for problem in problems if problem not in warnings]
     messages = [TaskMessage(SummaryFields(warning=warnings))] if warnings else []
     return JobResult(messages=messages, refusals=errors, accepted=task.accepted)
+
+
+def _read_playbook_needs(task: JobTask, playbook: str) -> InventoryNeeds:
+    """Return the needs of one of the collection's playbooks, or those that a user's playbook has declared."""
+    list_needs = PLAYBOOK_NEEDS[playbook].inventory
+    if list_needs is None:
+        return InventoryNeeds(*map(task.setting, ("dsm_needed_groups", "dsm_runs_on", "dsm_needed_variables")))
+    groups = Groups(**{group.name: str(task.setting(f"dsm_{group.name}_group")) for group in fields(Groups)})
+    return list_needs(TargetHosts(task.variables, task.settings), groups)
 
 
 def _check_for_role(task: JobTask, role: str) -> list[Problem]:

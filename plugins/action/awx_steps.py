@@ -1,17 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Implements the ``answers_file`` module."""
+
+"""Implements the ``awx_steps`` module."""
 
 from __future__ import annotations
 
 from ..plugin_utils._action.job_action import JobAction, JobResult
 from ..plugin_utils._action.job_task import JobTask
-from ..plugin_utils._jobs.discovery.answers_file import AnswersOptions, locate_answers_file
+from ..plugin_utils._jobs.awx.workflow_steps import StepOptions, report_workflow_steps
 
 
 class ActionModule(JobAction):
-    _requires_connection = False
-
     def run_job(self, task: JobTask) -> JobResult:
-        return locate_answers_file(task, task.read_options(AnswersOptions))
+        return report_workflow_steps(task, task.read_options(StepOptions))

@@ -6,15 +6,16 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: answers_file
-short_description: (Private) Locate the file for the appliances' answers
+module: awx_settings_check
+short_description: (Private) Check the settings for AWX
 version_added: 0.9.0
 description:
-  - Returns the file's path on the control host, and what the summary says about it.
+  - Fails if a setting, an environment variable or the C(awx.awx) collection is missing or invalid. Does not contact
+    AWX.
   - Always runs on the controller.
 options:
-  name:
-    description: The file's name.
+  kit:
+    description: The path of the file that defines the objects.
     type: str
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.read_only
@@ -22,13 +23,9 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Locate the file for the appliances' answers
-  kmsops.fortanix_dsm.answers_file:
+- name: Check the settings for AWX
+  kmsops.fortanix_dsm.awx_settings_check:
+    kit: "{{ playbook_dir }}/vars/awx_kit.yml"
 """
 
-RETURN = r"""
-path:
-  description: The file's path.
-  returned: success
-  type: str
-"""
+RETURN = r""""""
