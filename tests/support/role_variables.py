@@ -31,6 +31,7 @@ _READ_IN_JOBS = {
     "carry_out": ("steps/role_settings.py",),
     "cluster_status": ("status/node_status.py", "observation/node_probes.py"),
     "discover": ("discovery/host_discovery.py", "discovery/host_keys.py", "discovery/site_commands.py"),
+    "expand_cluster": ("status/expansion_check.py",),
     "join_node": ("steps/join_plan.py",),
     "label_datacenters": ("upkeep/label_plan.py",),
     "quorum_watch": ("upkeep/watcher_plan.py",),
