@@ -36,7 +36,7 @@ class StepNodes(t.TypedDict):
 
 
 class FirewallArguments(t.TypedDict):
-    """The arguments for ``isolate_by_firewall.yml``."""
+    """The arguments for ``isolate/by_firewall.yml``."""
 
     host: str
     address: str
