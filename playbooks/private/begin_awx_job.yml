@@ -2,13 +2,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Begin the job, if this is one in AWX
-  hosts: "{{ (awx_job_id is defined or tower_job_id is defined) | ternary('localhost:all', 'all:!all') }}"
+  hosts: localhost:all
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   become: false
   run_once: true
   tasks:
+    - name: End the play outside AWX
+      ansible.builtin.meta: end_play
+      when: awx_job_id is not defined and tower_job_id is not defined
+
     # The name contains the time, because a new AWX installation numbers its jobs from 1 again.
     - name: Build the run ID from the AWX job and the user who launched it
       ansible.builtin.set_fact:

@@ -2,11 +2,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Show the API status before waiting for unreachable hosts
-  hosts: "{{ __dsm_is_status | default(false) | ternary('localhost:all', 'all:!all') }}"
+  hosts: localhost:all
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   tasks:
+    - name: End the play, unless the playbook is cluster_status
+      ansible.builtin.meta: end_play
+      when: not __dsm_is_status | default(false)
+
     - name: Query the API on each node and at the service name
       kmsops.fortanix_dsm.first_answer:
       delegate_to: "{{ 'api_host' | kmsops.fortanix_dsm._site }}"

@@ -34,11 +34,15 @@
 
 # --limit restricts where a playbook makes changes. Its reports and decisions still cover the whole site.
 - name: Gather the state of the hosts excluded by --limit
-  hosts: "{{ (ansible_limit is defined and not __dsm_nodes_only | default(false)) | ternary('localhost:all', 'all:!all') }}"
+  hosts: localhost:all
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   tasks:
+    - name: End the play if no hosts are excluded, or if the carry_out role queries them
+      ansible.builtin.meta: end_play
+      when: ansible_limit is not defined or __dsm_nodes_only | default(false)
+
     - name: Query the hosts that have not responded yet
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out

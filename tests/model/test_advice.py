@@ -285,6 +285,13 @@ MISADVISED = {
     "a DR node with the address of an empty host": (
         "prepare d2; power lost at A; d2 has the address of a3; new machine for a3; follow advice without a1,a2,d1"
     ),
+    "a lost member with the address of an empty host": (
+        "prepare d1; move to d1,d2,s1; d2 has the address of a3; follow advice and fail back without d1,d2,s1"
+    ),
+    "a lost DR node with the address of an empty host": (
+        "prepare d1; prepare d2; power lost at A; d2 has the address of a3; new machine for a3; "
+        "follow advice without a1,a2,d2"
+    ),
     "a damaged backup, and a good one on a dead delivery host": (
         f"prepare d2; backup of a1; delivery host dies; newest backup damaged; {WITHOUT_A},d1,s1"
     ),

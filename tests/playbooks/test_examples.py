@@ -219,6 +219,9 @@ def test_the_example_of_a_role_does_its_work_without_arguments(role: str, reques
     played = play(site, of_role(role))
     assert played.code == 0 and "no hosts matched" not in played.output, played.output
     assert played.ran(example.module), played.output
-    (summary,) = (text for call, text in played.role_summaries if call.startswith(f"{role} on "))
+    # With serial, the role runs once for each host.
+    summaries = [(call, text) for call, text in played.role_summaries if call.startswith(f"{role} on ")]
+    assert summaries and len(summaries) == len(dict(summaries))
+    summary = summaries[-1][1]
     assert re.match("Result: (?!FAILED|REFUSED|OK)", summary), summary
     assert " Next: " in summary, summary

@@ -55,7 +55,7 @@
   rescue:
     - name: Save why the redirection would fail
       kmsops.fortanix_dsm.step_failure:
-        purpose: trial
+        purpose: redirection test
       no_log: false
       register: __carry_out_trial_failure
 

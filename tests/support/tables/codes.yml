@@ -135,7 +135,8 @@ Checks before a node is changed:
   SERIAL_UNREADABLE: A serial number is expected, but the host's serial number could not be read.
   SERVICE_ADDRESS_INVALID: The service address is not a valid address, so it cannot be checked on the host.
   STILL_MEMBER: The host is still a member of a cluster.
-  OBSERVATIONS_GIVEN: A task sets the `observations` option. Only the module's action plugin may set this option, which passes the other hosts' state to the module.
+  OBSERVATIONS_GIVEN: >-
+    A task sets the `observations` option. Only the module's action plugin may set this option, which passes the other hosts' state to the module.
   OBSERVATIONS_MISSING: The module did not receive the other hosts' state from this run.
   TOKEN_EXPIRED: The join token has expired according to this host's clock.
   TOKEN_MALFORMED: The join token is malformed.

@@ -212,7 +212,9 @@ Refusals that you can override:
     around words such as `NO`.
   VARIABLE_UNKNOWN: >-
     See [Mistyped names](variables.md#mistyped-names).
-  VERSION: Install the correct DSM version on the DR node, or use another DR node. If a DR node has already joined production, it stays a member until you correct its version and rerun `prepare_dr_node`.
+  VERSION: >-
+    Install the correct DSM version on the DR node, or use another DR node.
+    If a DR node has already joined production, it stays a member until you correct its version and rerun `prepare_dr_node`.
   VERSION_UNKNOWN: >-
     Set `dsm_version_argv` to a command that prints an empty node's DSM version, or compare the versions yourself.
   WAS_OPENED: >-

@@ -44,6 +44,7 @@ SOURCES = {
         *(f"{JOBS}/steps/{name}.py" for name in ("run_record", "setting_source")),
         "plugins/plugin_utils/_plan/execution/tasks",
         "plugins/plugin_utils/_action/planner_observations.py",
+        "plugins/plugin_utils/_plan/facts/node_regions.py",
         "plugins/plugin_utils/_plan/rules/setup_rules.py",
     ),
     UsedBy.READINESS: (
@@ -99,7 +100,10 @@ READ_WITHOUT_DECLARATION = {
 #: Variables that an operation reads outside its sources: in the roles readiness and backup_store, in the modules'
 #: action plugin, or as another variable's default.
 READ_INDIRECTLY = {
-    UsedBy.FAILOVER: {"dsm_store_venv", "dsm_store_wheelhouse", "dsm_recovery_kit_days", "dsm_node_api_ca"},
+    UsedBy.FAILOVER: {
+        *("dsm_store_venv", "dsm_store_wheelhouse", "dsm_recovery_kit_days"),
+        *("dsm_kubeconfig", "dsm_node_api_ca"),
+    },
     UsedBy.SCHEDULING: {"dsm_backup"},
 }
 #: The playbooks whose entries in tests/support/tables/playbooks.yml must list an operation's variables.

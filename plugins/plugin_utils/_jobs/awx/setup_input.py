@@ -17,17 +17,17 @@ from ..._setup.awx import InventoryValues
 
 #: The settings that are read as a whole, without their prefix
 _SETTINGS = (
-    "organization",
-    "prefix",
-    "project_url",
-    "project_path",
-    "inventory_path",
-    "image",
-    "variables",
-    "schedules",
-    "time_zone",
-    "notification",
-    "approval_timeout",
+    "dsm_awx_organization",
+    "dsm_awx_prefix",
+    "dsm_awx_project_url",
+    "dsm_awx_project_path",
+    "dsm_awx_inventory_path",
+    "dsm_awx_image",
+    "dsm_awx_variables",
+    "dsm_awx_schedules",
+    "dsm_awx_time_zone",
+    "dsm_awx_notification",
+    "dsm_awx_approval_timeout",
 )
 _CREDENTIALS = "('dsm_awx_credentials' | kmsops.fortanix_dsm._setting)"
 
@@ -43,7 +43,7 @@ def read_kit(task: JobTask, options: KitOptions) -> Result:
 
 def read_settings(task: JobTask, kit: Result) -> Result:
     """Return the AWX settings. One that contains an undefined variable is an error, rather than being unset."""
-    settings = {name: task.derived_setting(f"dsm_awx_{name}") for name in _SETTINGS}
+    settings = {name.removeprefix("dsm_awx_"): task.derived_setting(name) for name in _SETTINGS}
     return {**settings, "credentials": _outline_credentials(task, kit)}
 
 

@@ -141,5 +141,5 @@ _EXPLANATIONS: dict[str, t.Callable[[JobTask, FailureOptions, RescuedFailure], J
     "announcement": _warn_of_announcement,
     "last backup": _warn_of_last_backup,
     "rehearsal check": _explain_rehearsal_check,
-    "trial": _describe_trial,
+    "redirection test": _describe_trial,
 }

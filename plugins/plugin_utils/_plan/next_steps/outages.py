@@ -218,7 +218,10 @@ def _list_unlisted_standby_hosts(situation: Situation) -> list[str]:
 def build_previewed_failover_way(host: str, situation: Situation) -> Way:
     """Return the steps for a new failover to a host, after checking them with the planner."""
     way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={host: ""}), situation)
-    if situation.is_unreachable(host) or has_wrong_address(host, situation):
+    if has_wrong_address(host, situation):
+        # Another machine has responded, so only the next status can tell whether this host is running.
+        return Way(condition=way.condition, first=list_steps_to_reach(host, situation))
+    if situation.is_unreachable(host):
         way = way._replace(
             first=(*list_steps_to_reach(host, situation), *_list_steps_to_reach_store(situation), *way.first)
         )

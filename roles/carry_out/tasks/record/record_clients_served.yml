@@ -10,7 +10,9 @@
     state: served
     disaster_at: "{{ carry_out_plan.record.disaster_at }}"
     # If this run has not completed any steps, an earlier run redirected the clients.
-    run: "{{ __carry_out_clients.run_time | default(__carry_out_settings.began | kmsops.fortanix_dsm._measure_run_time) if carry_out_plan.done | length > 0 else omit }}"
+    run: >-
+      {{ __carry_out_clients.run_time | default(__carry_out_settings.began | kmsops.fortanix_dsm._measure_run_time)
+         if carry_out_plan.done | length > 0 else omit }}
     proved: "{{ carry_out_plan.record.proved }}"
   delegate_to: "{{ __carry_out_settings.store_host }}"
   failed_when: false

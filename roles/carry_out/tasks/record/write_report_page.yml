@@ -27,7 +27,9 @@
 
 - name: Warn that the report could not be written
   kmsops.fortanix_dsm.show:
-    warning: "The report could not be written to {{ __carry_out_settings.report_directory }} on {{ __carry_out_settings.report_host }}. The run is recorded in the store."
+    warning: >-
+      The report could not be written to {{ __carry_out_settings.report_directory }} on {{ __carry_out_settings.report_host }}.
+      The run is recorded in the store.
   no_log: false
   when:
     - carry_out_page is not skipped

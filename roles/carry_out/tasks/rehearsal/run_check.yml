@@ -6,7 +6,9 @@
   block:
     - name: Run the check's command (at most 30 min)
       kmsops.fortanix_dsm.lenient_command:
-        argv: "{{ ('dsm_rehearsal_checks' | kmsops.fortanix_dsm._setting)[__carry_out_site_step.number] | kmsops.fortanix_dsm._build_check_command(__carry_out_step.for_tasks.nodes[0].address) }}"
+        argv: >-
+          {{ ('dsm_rehearsal_checks' | kmsops.fortanix_dsm._setting)[__carry_out_site_step.number]
+             | kmsops.fortanix_dsm._build_check_command(__carry_out_step.for_tasks.nodes[0].address) }}
         stdin: ''
       # The isolation lets this host reach the API.
       delegate_to: "{{ __carry_out_settings.api_host }}"
@@ -42,7 +44,8 @@
         loop_var: __carry_out_task_file
       vars:
         dsm_step: >-  # noqa: var-naming
-          {{ __carry_out_step.for_tasks | combine({'settings': ('dsm_rehearsal_checks' | kmsops.fortanix_dsm._setting)[__carry_out_site_step.number].settings | default({}, true)}) }}
+          {{ __carry_out_step.for_tasks
+             | combine({'settings': ('dsm_rehearsal_checks' | kmsops.fortanix_dsm._setting)[__carry_out_site_step.number].settings | default({}, true)}) }}
 
     - name: Run the notified handlers
       ansible.builtin.meta: flush_handlers

@@ -7,7 +7,7 @@
   vars:
     __carry_out_phase: start
 
-- name: Wait until every replica of the restored cluster responds (at most {{ __carry_out_settings.prove_timeout | kmsops.fortanix_dsm._format_duration_setting }})
+- name: Wait until every restored replica responds (at most {{ __carry_out_settings.prove_timeout | kmsops.fortanix_dsm._format_duration_setting }})
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: health_all
     timeout: "{{ __carry_out_settings.prove_timeout }}"
