@@ -64,7 +64,7 @@ class Goal(FrozenRecord):
 
     kind: GoalKind
     host: str = ""
-    _: KW_ONLY
+    _keyword_only: KW_ONLY
     peer: str = ""  # a host in the cluster that ``host`` should join
     hosts: tuple[str, ...] = ()  # the target members of production
     accept: frozenset[str] = NONE  # overridden refusal codes or tokens

@@ -146,7 +146,7 @@ class Cluster(FrozenRecord):
     """A cluster, as described by its responding nodes."""
 
     name: str  # its fingerprint
-    _: KW_ONLY
+    _keyword_only: KW_ONLY
     members: frozenset[str]  # as listed by the quorum; without one, the responding nodes that were not removed
     up: frozenset[str]
     state: ClusterState = SERVING
