@@ -232,6 +232,7 @@ report:
       description:
         - Each credential, host and operation that a failover requires (C(what)), with C(worked_at) and a C(note).
         - C(result) is V(worked), V(failed), V(untried), or V(untriable) if no run can test it.
+        - C(node) is the DR node or spare node that it concerns, or empty.
       type: list
       elements: dict
       version_added: 0.4.0

@@ -48,19 +48,22 @@ class FailoverNeed(t.NamedTuple):
     worked_at: str | None = None
     #: its name in the summary of a run, if people should read there that it is untried
     headline: str = ""
+    #: The standby host that it concerns
+    node: str = ""
 
 
 def list_failover_needs(known: ReadinessInput) -> list[FailoverNeed]:
     """Return the failover requirements."""
     dr_nodes = [host for host in known.standby if host.role == "dr"]
+    spares = [host for host in known.standby if host.role == "spare"]
     return [
         _assess_store(known),
-        *(need for host in dr_nodes for need in (_assess_login(known, host), *_assess_rehearsed_steps(known, host))),
+        *(need._replace(node=host.name) for host in dr_nodes for need in _assess_dr_node(known, host)),
         FailoverNeed("Powering off production", UNTRIABLE, "An operator does this and confirms it."),
         _assess_redirection(known),
         *_assess_backup_commands(known),
         *_assess_backup_transfers(known),
-        *(need for host in known.standby if host.role == "spare" for need in _assess_spare_node(known, host)),
+        *(need._replace(node=host.name) for host in spares for need in _assess_spare_node(known, host)),
         _assess_join(known, dr_nodes),
         *_assess_copies(known),
     ]
@@ -94,7 +97,8 @@ def _assess_login(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     return FailoverNeed(what, FAILED, f"No response: {host.silence or 'cause unknown'}", last_success)
 
 
-def _assess_rehearsed_steps(known: ReadinessInput, host: StandbyHost) -> t.Iterator[FailoverNeed]:
+def _assess_dr_node(known: ReadinessInput, host: StandbyHost) -> t.Iterator[FailoverNeed]:
+    yield _assess_login(known, host)
     # No cluster is created before the isolation holds, so even a creation that fails shows that.
     isolated_at = max((str(attempt["began"]) for attempt in _list_attempts(known, host, "create")), default=None)
     note = "In a rehearsal." if isolated_at else _NOT_REHEARSED

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._base.names import normalise_name
 from ...module_utils._base.output.formatting import (
     Record,
     coerce_record,
@@ -67,6 +68,34 @@ class NodeMap(t.NamedTuple):
         return group_by_key((node.datacenter, node) for node in nodes)
 
 
+class NodeTrouble(t.NamedTuple):
+    """The worst problem of a node."""
+
+    state: str
+    #: The problem's code, or the requirement that has failed
+    label: str
+
+
+def _find_trouble(document: Record, name: object) -> NodeTrouble | None:
+    """Return the worst of the failed checks, problems and failed failover requirements that concern a node."""
+    node = normalise_name(coerce_text(name))
+
+    def is_about_node(subject: object) -> bool:
+        return bool(node) and node in map(normalise_name, coerce_text(subject).split(","))
+
+    facts = [fact for fact in coerce_records(document.get("facts")) if is_about_node(fact.get("subject"))]
+    problems = [
+        problem for problem in coerce_records(document.get("problems")) if is_about_node(problem.get("subject"))
+    ]
+    needs = [need for need in coerce_records(document.get("needs")) if is_about_node(need.get("node"))]
+    found = [
+        *((state, fact.get("code")) for state in ("bad", "at_risk") for fact in facts if fact.get("state") == state),
+        *(("at_risk", problem.get("code")) for problem in problems),
+        *(("at_risk", need.get("what")) for need in needs if need.get("result") == "failed"),
+    ]
+    return NodeTrouble(found[0][0], coerce_text(found[0][1], "see above")) if found else None
+
+
 def list_decrypting_nodes(document: Record) -> list[DecryptingNode]:
     """Return every node for which the report rates a backup."""
     backups = _list_oldest_first(document)
@@ -82,6 +111,8 @@ def list_decrypting_nodes(document: Record) -> list[DecryptingNode]:
             ability = coerce_text(rollbacks[name].get("message")).removeprefix(f"{name} ")
         elif state == "bad" and why:
             ability += f": {why}"
+        if state == "good" and (trouble := _find_trouble(document, name)):
+            state, ability = trouble.state, f"{ability}, but needs attention ({trouble.label})"
         nodes.append(DecryptingNode(name, state, ability, len(kinds) - kinds.count("impossible")))
     return nodes
 
@@ -128,7 +159,7 @@ def build_node_map(document: Record) -> NodeMap | None:
     """Return the nodes with their data centres: the current ones, or those before and after a drill."""
     now, before, after = (coerce_records(document.get(name)) for name in ("nodes", "nodes_before", "nodes_after"))
     if now:
-        return NodeMap("Nodes", [_place_node(node, *_describe_liveness(node)) for node in now])
+        return NodeMap("Nodes", [_place_node(node, *_describe_health(document, node)) for node in now])
     if not after:
         return None
     old, new = ([node.get("name") for node in side] for side in (before, after))
@@ -152,11 +183,14 @@ def _place_rehearsing_node(rehearsal: Record) -> PlacedNode:
     return _place_node(node, "unknown", "isolation not proved")
 
 
-def _describe_liveness(node: Record) -> tuple[str, str]:
+def _describe_health(document: Record, node: Record) -> tuple[str, str]:
+    """Return a node's state and its description. Only a responding node without problems is good."""
     alive = node.get("alive")
-    if not isinstance(alive, bool):
-        return "unknown", "not checked"
-    return ("good", "responding") if alive else ("bad", "not responding")
+    if alive is False:
+        return "bad", "not responding"
+    if trouble := _find_trouble(document, node.get("name")):
+        return trouble.state, f"needs attention ({trouble.label})"
+    return ("good", "responding") if alive is True else ("unknown", "not checked")
 
 
 def _place_node(node: Record, state: str, words: str) -> PlacedNode:

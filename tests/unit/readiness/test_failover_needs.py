@@ -134,3 +134,10 @@ def test_what_the_planner_refuses_has_not_worked(code: str, what: str) -> None:
     spare = host("spare1", "empty", "spare", lost={"reasons": [refusal(code)]})
     assert need(judge(), what)["result"] == "worked"
     assert need(judge(standby=(host(), spare)), what)["result"] == "failed"
+
+
+def test_a_requirement_of_a_standby_host_names_that_host() -> None:
+    report = judge()
+    standby = {node["name"] for node in report["nodes"] if node["role"] != "production"}
+    assert {one["node"] for one in report["needs"]} == {"", *standby}
+    assert all(one["node"] in one["what"] for one in report["needs"])

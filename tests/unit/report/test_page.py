@@ -19,6 +19,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_s
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.severity import Severity
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import node_sections
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import render_report_page
 
 DOCUMENTS: dict[str, Callable[[], dict[str, Any]]] = {
@@ -157,6 +158,25 @@ def test_a_drill_with_ten_thousand_steps_shows_what_failed_and_what_took_long() 
     assert "this one failed" in text and "the long one" in text
     assert "9,960 more short steps are not shown." in text
     assert len(render_report_page(document)) < 150_000
+
+
+@pytest.mark.parametrize(
+    ("found", "state"),
+    [
+        ({"facts": [{"code": "VERSION", "subject": "dr1", "state": "bad"}]}, "bad"),
+        ({"facts": [{"code": "VERSION", "subject": "dr0,DR1", "state": "at_risk"}]}, "at_risk"),
+        ({"problems": [{"code": "LEFTOVER_REHEARSAL", "subject": "dr1"}]}, "at_risk"),
+        ({"needs": [{"what": "The DSM version of dr1", "result": "failed", "node": "dr1"}]}, "at_risk"),
+        ({"needs": [{"what": "The DSM version of dr1", "result": "untried", "node": "dr1"}]}, "good"),
+        ({"facts": [{"code": "VERSION", "subject": "dr1", "state": "good"}]}, "good"),
+    ],
+)
+def test_a_node_with_a_problem_has_no_tick(found: dict[str, Any], state: str) -> None:
+    nodes = [{"name": name, "alive": True} for name in ("dr1", "dr10")]
+    document = {"nodes": nodes, "backups": [{"pairs": {"dr1": "proved", "dr10": "proved"}}], **found}
+    node_map = node_sections.build_node_map(document)
+    assert node_map and [node.state for node in node_map.nodes] == [state, "good"]
+    assert [node.state for node in node_sections.list_decrypting_nodes(document)] == [state, "good"]
 
 
 def test_the_page_says_whether_it_is_signed() -> None:
