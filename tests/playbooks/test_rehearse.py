@@ -152,6 +152,15 @@ def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site)
     assert played.code != 0 and "PRODUCTION_SILENT" in played.codes, played.output
 
 
+def test_a_rehearsal_that_is_refused_because_of_its_options_is_recorded(prepared: Site) -> None:
+    options = {"dsm_rehearsal_expand": True, "dsm_scenario": "flood", "dsm_rehearsal_checks": [{"name": "empty"}]}
+    played = prepared.play("rehearse", dsm_rehearsal_host="dr1", **options)
+    assert played.code != 0 and played.ran(*CHANGES) == [], played.output
+    (drill,) = drills(prepared)
+    assert (drill["result"], drill["steps"]) == ("failed", []) and drill["ended"]
+    assert all(code in drill["not_proved"][0] for code in ("CONFIRM_MISSING", "SCENARIO_UNKNOWN")), drill
+
+
 def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -> None:
     prepared.fail("drill", "store1", "DISK_FULL")
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")

@@ -9,8 +9,6 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ansible.module_utils.parsing.convert_bool import boolean
-
 from ..._action.job_task import JobTask
 from ..._plan.execution.next_round import BEGIN_RECORD
 from ..._plan.execution.step_settings import RoleSettings
@@ -62,9 +60,10 @@ def build_opening_tasks(task: JobTask, role: RoleSettings, params: Result, plann
         checks += [{**one.as_dict(), "refuse": True} for one in scenarios.check_scenario(task.setting("dsm_scenario"))]
 
     own_names = (planned["host"]["node"], task.host, task.host.lower(), task.setting("dsm_node_name") or task.host)
-    is_allowed = confirmed in own_names and not any(boolean(check["refuse"]) for check in checks)
+    # Otherwise, a typing error could leave a failure on a node on which no later rehearsal may run.
+    is_allowed = confirmed in own_names and not any(check.get("code") == "REHEARSAL_NOT_ALLOWED" for check in checks)
     records = {
-        # A rehearsal that the plan refuses is also recorded, with all the reasons.
+        # A refused rehearsal is also recorded, with all the reasons.
         BEGIN_RECORD: role.cleans_up and not params["ended"] and is_allowed,
         # Recorded even if the run is refused, so that a later command cannot relax the target by omitting it.
         "record/note_limits": planned["around"]["limits"],

@@ -34,7 +34,9 @@ class TaskSettingSource:
         return find_variable_default(name) if is_wrong else self.read(name)
 
     def read_scenario(self) -> str:
-        return scenarios.parse_scenario(self.read_or_default("dsm_scenario"))
+        """Return the scenario, or "" if it is unknown, so that the refusal of such a run can be recorded."""
+        given = self.read_or_default("dsm_scenario")
+        return "" if scenarios.check_scenario(given) else scenarios.parse_scenario(given)
 
     def read_rpo_target(self) -> Duration:
         derived = "inventory_hostname | kmsops.fortanix_dsm._derive_rpo_target"
