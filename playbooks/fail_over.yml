@@ -26,27 +26,22 @@
   vars:
     __dsm_recovery_began: "{{ hostvars.localhost.__dsm_began | kmsops.fortanix_dsm._from_host }}"
   tasks:
-    - name: Fail over and sign the evidence
-      block:
-        - name: Create a new cluster, restore the backup and check the canary keys
-          ansible.builtin.include_role:
-            name: kmsops.fortanix_dsm.dr_restore
-          vars:
-            # Readiness has checked these hosts, so role options in the inventory must not replace them.
-            dr_restore_hosts: "{{ __dsm_dr_nodes }}"
-            dr_restore_store: "{{ __dsm_store }}"
-          when: not 'dsm_open_service' | kmsops.fortanix_dsm._setting
+    - name: Create a new cluster, restore the backup and check the canary keys
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.dr_restore
+      vars:
+        # Readiness has checked these hosts, so role options in the inventory must not replace them.
+        dr_restore_hosts: "{{ __dsm_dr_nodes }}"
+        dr_restore_store: "{{ __dsm_store }}"
+      when: not 'dsm_open_service' | kmsops.fortanix_dsm._setting
 
-        - name: Redirect clients, record the acceptance and enable backups
-          ansible.builtin.include_role:
-            name: kmsops.fortanix_dsm.open_service
-          vars:
-            open_service_store: "{{ __dsm_store }}"
-            __open_service_may_restore: "{{ not 'failover_member' | kmsops.fortanix_dsm._site }}"
-          when: "'dsm_open_service' | kmsops.fortanix_dsm._setting"
-      always:
-        - name: Sign this run's events and report, even after a failure
-          ansible.builtin.import_tasks: private/tasks/sign_recovery.yml
+    - name: Redirect clients, record the acceptance and enable backups
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.open_service
+      vars:
+        open_service_store: "{{ __dsm_store }}"
+        __open_service_may_restore: "{{ not 'failover_member' | kmsops.fortanix_dsm._site }}"
+      when: "'dsm_open_service' | kmsops.fortanix_dsm._setting"
 
 - name: Check that the run has reached its goal
   ansible.builtin.import_playbook: private/check_goal.yml

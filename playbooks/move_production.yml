@@ -44,8 +44,12 @@
             opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
             leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
 
-    - name: Show the result and sign the events
-      ansible.builtin.import_tasks: private/tasks/report_move.yml
+    # The summary takes the result from the plan itself.
+    - name: Show the result
+      kmsops.fortanix_dsm.show:
+        details: "{{ carry_out_plan.answer }}"
+      no_log: false
+      when: not __dsm_awaits_approval
 
 - name: Check that the run has reached its goal
   ansible.builtin.import_playbook: private/check_goal.yml

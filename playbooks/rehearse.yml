@@ -31,8 +31,15 @@
           vars:
             __rehearsal_chosen: "{{ 'rehearsal_hosts' | kmsops.fortanix_dsm._site }}"
       always:
-        - name: Sign this run's events and report, even after a failure
-          ansible.builtin.import_tasks: private/tasks/sign_rehearsal.yml
+        # Elsewhere, a failure to sign is only a warning.
+        - name: Fail if the evidence cannot be signed
+          ansible.builtin.include_role:
+            name: kmsops.fortanix_dsm.evidence
+          vars:
+            evidence_store: "{{ __dsm_store }}"
+          when:
+            - "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
+            - not ansible_check_mode
 
 - name: Check that the run has reached its goal
   ansible.builtin.import_playbook: private/check_goal.yml

@@ -12,6 +12,7 @@ version_added: 0.2.0
 description:
   - The P(kmsops.fortanix_dsm.evidence#role) role calls this module three times, to read the statement on the backup
     store, sign it on the controller, and save the signature in the store. The signing key is never sent to the store.
+  - If C(dsm_evidence_key) is set, the collection's modules sign the events that they record, without further tasks.
   - The role's C(verify_evidence.py) script verifies the result without requiring this collection.
 options:
   state:
@@ -32,7 +33,11 @@ options:
     description:
       - RV(kmsops.fortanix_dsm.ledger#module:head) at the start of the run, or empty if the log had no events. Later
         events are signed as part of this run, unless the store's timers recorded them.
+      - This includes the events of any other run at the same time, so prefer to set C(dsm_evidence_key).
       - If omitted, no events are attributed to this run.
+    type: dict
+  recorded:
+    description: Private. The events that a module call has recorded. The statement covers only these and O(checksums).
     type: dict
   reports:
     description: Paths of additional files to sign on the store.
@@ -94,7 +99,7 @@ statement:
   type: dict
 log:
   description: The state of the event log, in the format used in reports.
-  returned: state is read
+  returned: state is read, without O(recorded)
   type: dict
   contains:
     events:
@@ -134,6 +139,7 @@ def argument_spec() -> dict[str, t.Any]:
         "store": {"type": "path"},
         "cluster_id": {"type": "str"},
         "began": {"type": "dict"},
+        "recorded": {"type": "dict"},
         "reports": {"type": "list", "elements": "path", "default": []},
         "checksums": {"type": "dict", "default": {}},
         "key": {"type": "path", "no_log": False},
@@ -154,6 +160,9 @@ def read_or_sign_evidence(context: ModuleContext) -> ModuleOutcome:
             store, params["statement"], params["signature"], not context.check_mode
         )
         return ModuleOutcome(new, before={"file": None if new else path}, after={"file": path}, file=path)
+    if params["recorded"]:
+        own = ledger_signatures.draft_own_statement(store, params["recorded"], params["checksums"])
+        return ModuleOutcome(False, statement=own)
     statement, log = ledger_signatures.draft_statement(store, params["began"], params["reports"], params["checksums"])
     if log["lost"]:
         context.warn(

@@ -25,7 +25,17 @@ MODULES = sorted(
     {path.stem for path in (ROOT / "plugins" / "modules").glob("*.py")} - {*JOBS, "job_schedule", "lenient_command"}
 )
 #: Return values of all modules. A module documents them only if it has something to add.
-BASE_RETURNS = {"changed", "actions", "before", "after", "diff", "invocation", "warnings", "deprecations"}
+BASE_RETURNS = {
+    "recorded_events",
+    "changed",
+    "actions",
+    "before",
+    "after",
+    "diff",
+    "invocation",
+    "warnings",
+    "deprecations",
+}
 _STRINGS = ("DOCUMENTATION", "EXAMPLES", "RETURN")
 
 

@@ -24,7 +24,7 @@ from . import zip_import
 # This must run before most imports. The ansible-core 2.16 sanity tests do not allow code in an __init__.py.
 zip_import.install_source_importer()
 
-from . import names
+from . import names, recorded_events
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .parsers import secret_trimming
 from .problems import Problem, Problems
@@ -348,6 +348,8 @@ def run_module(
     if "accept" in params:
         params["accept"] = parse_accepted_codes(params["accept"])
     context = ModuleContext(params, module.check_mode, warn=module.warn, no_log=module.no_log)
+    # Events that this process has recorded earlier do not belong to this call.
+    recorded_events.take_result()
     try:
         unfit = check_ansible_version(getattr(module, "ansible_version", None))
         wrong = [reason for reason in appliance.check_appliance_keys(params.get("appliance")) if reason.is_hard]
@@ -371,10 +373,12 @@ def run_module(
             where=_format_error_location(error),
         )
     else:
-        module.exit_json(**result)
+        module.exit_json(**result, **recorded_events.take_result())
         return
     changed = failure.changed or bool(context.runner.actions)
-    module.fail_json(changed=changed, actions=context.runner.actions, **failure.as_result())
+    module.fail_json(
+        changed=changed, actions=context.runner.actions, **failure.as_result(), **recorded_events.take_result()
+    )
 
 
 def refuse_without_action(_context: ModuleContext) -> ModuleOutcome:

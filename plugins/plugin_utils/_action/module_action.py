@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
+from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 from .._output.stdout_owner import is_collection_file
@@ -19,6 +21,7 @@ from .running_task import RunningTask
 SKIP_SILENT = "__dsm_skip_if_silent"
 WAITS_FOR_SITE = "__dsm_waits_for_site"
 NEW_LOGIN = "__dsm_new_login"
+SIGNS_REPORTS = "__dsm_signs_reports"
 #: The task is the last of its step that changes the node. Its module then reads the node, as an observation does.
 READS_BACK = "__dsm_reads_back"
 
@@ -36,6 +39,11 @@ class ModuleAction(ActionBase):
         result: Data = super().run(tmp, task_vars)
         task = RunningTask(self._task, self._connection, task_vars or {}, self._templar.template, self._execute_module)
         return {**result, **self.CALL(task, self._resolve_module(), self._task.args, _read_call_options(task)).run()}
+
+    def cleanup(self, force: bool = False) -> None:
+        """Remove the temporary files on the host. Losing a store while signing must not discard the module's result."""
+        with contextlib.suppress(AnsibleConnectionFailure):
+            super().cleanup(force)
 
     def _resolve_module(self) -> str:
         """Return the module's name, following any redirect in ``meta/runtime.yml``."""
@@ -55,5 +63,6 @@ def _read_call_options(task: RunningTask) -> CallOptions:
         skips_if_silent=bool(task.read_variable(SKIP_SILENT)),
         waits_for_site=bool(task.read_variable(WAITS_FOR_SITE)),
         new_login=bool(task.read_variable(NEW_LOGIN)),
+        signs_reports=bool(task.read_variable(SIGNS_REPORTS)),
         read_back=build_read_back_options(task.settings, task.target) if task.read_variable(READS_BACK) else {},
     )

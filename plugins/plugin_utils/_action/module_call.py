@@ -6,6 +6,7 @@
 
 A module receives its arguments, with durations converted to seconds. Only this run's observations and the contents of
 ``dsm_api_ca`` are added automatically. The caller requests anything else through :class:`CallOptions`.
+Events that the module records are signed before its result is returned.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from ansible.module_utils.compat.version import LooseVersion
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.release import __version__ as ansible_version
 
+from ...module_utils._base import recorded_events
 from ...module_utils._base.errors import Refused
 from ...module_utils._base.filesystem import text_encoding
 from ...module_utils._base.parsers import pem
@@ -33,6 +35,7 @@ from .module_table import MODULES, ModuleHandling, ModuleKind
 from .observation_cache import MAX_AGE, ObservationCache
 from .read_back import forget_node_state, keep_node_state, take_node_state
 from .running_task import RunningTask
+from .signing import Signer
 from .stopwatch import Stopwatch
 
 Data = dict[str, t.Any]
@@ -83,6 +86,8 @@ class CallOptions:
     prefers_controller: bool = False
     #: The Python interpreter for the module, if it is not the host's usual one
     python: str = ""
+    #: The ``evidence`` task signs and stores its ``checksums`` itself. A failure is only a warning.
+    signs_reports: bool = False
 
 
 class ModuleCall:
@@ -112,6 +117,7 @@ class ModuleCall:
             ModuleKind.LISTS_BACKUPS: self._list_backups,
             ModuleKind.USES_CANARY: self._use_canary,
             ModuleKind.COUNTS_COPIES: self._count_copies,
+            ModuleKind.SIGNS: self._use_evidence,
             ModuleKind.UNRELATED: self._call,
         }
         if self._options.waits_for_site:
@@ -314,6 +320,17 @@ class ModuleCall:
             self._cache.note_change(self._host)
         return result
 
+    def _use_evidence(self) -> Data:
+        """Sign a task's reports, or run the module after signing whatever this run has left unsigned."""
+        arguments = self._arguments
+        if self._options.signs_reports:
+            if not self._is_preview:
+                Signer(self._task).sign_reports(arguments["store"], arguments["cluster_id"], arguments["checksums"])
+            return {"changed": False}
+        if arguments.get("state", "read") == "read" and not self._is_preview:
+            Signer(self._task).sign()
+        return self._change_store()
+
     def _ship(self) -> Data:
         if not self._is_preview:
             with transfer_progress.follow_transfer(self._task.definition, self._task.connection):
@@ -374,9 +391,12 @@ class ModuleCall:
         if self._options.read_back:
             arguments["read_back"] = self._add_api_ca(dict(self._options.read_back), MODULES["cluster_info"])
         module = f"kmsops.fortanix_dsm.{self._module}"
-        return self._task.execute_module(
+        result = self._task.execute_module(
             module, arguments, self._is_preview, self._options.python, self._task.async_seconds
         )
+        if recorded := result.pop(recorded_events.RESULT_KEY, None):
+            Signer(self._task, self._options.python).sign_events(str(arguments["store"]), recorded)
+        return result
 
     def _add_api_ca(self, arguments: Data, handling: ModuleHandling) -> Data:
         """Add the contents of ``dsm_api_ca`` to a module's arguments if the module needs them."""

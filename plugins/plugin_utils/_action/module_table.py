@@ -34,6 +34,8 @@ class ModuleKind(enum.Enum):
     CHANGES_STORE = enum.auto()
     #: Like CHANGES_STORE, but what it finds in check mode is kept.
     SHIPS = enum.auto()
+    #: Like CHANGES_STORE, but the controller first signs the events that this run has left unsigned.
+    SIGNS = enum.auto()
     #: Like UNRELATED, but the controller finds its own address without a call.
     USES_FIREWALL = enum.auto()
     #: Lists the backups of a store. The list is kept.
@@ -96,7 +98,7 @@ MODULES = {
     "datacenter_label": ModuleHandling(ModuleKind.CHANGES_CLUSTER, CLUSTER),
     "delivery_trial": ModuleHandling(ModuleKind.CHANGES_STORE),
     "drill": ModuleHandling(ModuleKind.CHANGES_STORE, recorded_failure="problem"),
-    "evidence": ModuleHandling(ModuleKind.CHANGES_STORE),
+    "evidence": ModuleHandling(ModuleKind.SIGNS),
     "generation_label": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "health_info": ModuleHandling(ModuleKind.PROBES, APPLIANCE),
     "host_survey": ModuleHandling(ModuleKind.UNRELATED),

@@ -23,6 +23,7 @@ from .._common.summary_fields import SummaryFields
 from .._plan.plan_digest import PlanDigest
 from .._settings import run_state
 from .._settings.selected_hosts import SelectedHosts
+from .._settings.signing_failures import SigningFailures
 from . import awx_summary, stdout_owner, summary
 from .masked_secrets import mask_secrets
 from .run_notes import RunNotes
@@ -210,6 +211,9 @@ class Summarizer:
         """Print the summary."""
         self._sign_of_life.end()
         self._run.note_selection(run_state.read_record(SelectedHosts))
+        unsigned = run_state.read_record(SigningFailures)
+        for store in unsigned.by_store:
+            self._run.note_message("signing", store, SummaryFields(warning=unsigned.list_problems(store)))
         failed = [host for host in sorted(stats.processed) if stats.failures.get(host) or stats.dark.get(host)]
         if self._run.template:
             _end_awx_job(self._run, failed, stats.custom.get("_run", {}))

@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verifies a backup store's event log, signatures and reports. Requires Python 3.8 and ssh-keygen (OpenSSH 8.1).
+"""Verifies a backup store's event log, signatures, rehearsal records and reports.
+
+Requires Python 3.8 and ssh-keygen (OpenSSH 8.1).
 
     python3 verify_evidence.py DIRECTORY KEYS [REPORT ...]
 
-DIRECTORY  copy of the cluster's directory in the store, with ledger.jsonl and evidence/
+DIRECTORY  copy of the cluster's directory in the store, with ledger.jsonl, evidence/ and drills/
 KEYS       public keys (*.pub) of the operators who run the rehearsals. Obtain them directly, not with the evidence.
 REPORT     reports to verify. Without a report, a truncated log cannot be detected.
 
@@ -15,6 +17,7 @@ Exit code: 0 everything is signed, 3 intact but some events are not signed, 4 in
 from __future__ import annotations
 
 import base64
+import calendar
 import hashlib
 import json
 import os
@@ -22,9 +25,35 @@ import re
 import subprocess
 import sys
 import tempfile
+import time
 import typing as t
 
 Statement = t.Dict[str, t.Any]
+#: What parsing a damaged file can raise
+DAMAGE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
+#: Seconds by which an event may lie outside its rehearsal, because the store's clock may be corrected meanwhile
+TOLERANCE = 300
+
+
+class KeyCheck(t.NamedTuple):
+    """A ``proved`` event, which records that the keys worked on a restored cluster."""
+
+    time: int
+    node: str
+    number: int
+
+
+class Rehearsal(t.NamedTuple):
+    """The record of a passed rehearsal."""
+
+    ended: int
+    began: int
+    node: str
+    name: str
+
+
+def parse_time(text: str) -> int:
+    return calendar.timegm(time.strptime(text, "%Y-%m-%dT%H:%M:%SZ"))
 
 
 def canonical(value: object) -> bytes:
@@ -32,9 +61,9 @@ def canonical(value: object) -> bytes:
     return json.dumps(value, sort_keys=True, separators=(",", ":"), allow_nan=False).encode("ascii")
 
 
-def read_log(path: str, problems: list[str]) -> list[tuple[str, str]]:
-    """Return the hash and description of each event, up to the first break in the hash chain."""
-    events, previous = [], "0" * 64
+def read_log(path: str, problems: list[str]) -> tuple[list[tuple[str, str]], list[KeyCheck]]:
+    """Return the hash and description of each event, and the key checks, up to the first break in the hash chain."""
+    events, checks, previous = [], [], "0" * 64
     with open(path, "rb") as log:
         for number, line in enumerate(log, 1):
             try:
@@ -44,14 +73,18 @@ def read_log(path: str, problems: list[str]) -> list[tuple[str, str]]:
                 right = right and found == hashlib.sha256(canonical(event)).hexdigest()
                 right = right and (event["previous"], event["sequence"]) == (previous, number)
                 told = json.dumps([event["time"], event["kind"], event["subject"], event["run_id"]])
-            except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+                if right and event["kind"] == "proved":
+                    # A second store records the event only when it is replicated.
+                    first_recorded = event["data"].get("replicated_from", event)["time"]
+                    checks.append(KeyCheck(parse_time(first_recorded), event["subject"].lower(), number))
+            except DAMAGE:
                 right = False
             if not right:
                 problems.append(f"{path}: event {number} was changed, or an earlier event is missing")
                 break
             events.append((found, told))
             previous = found
-    return events
+    return events, checks
 
 
 def is_signed(data: bytes, signature: str, keys: list[str], place: str) -> bool:
@@ -70,13 +103,17 @@ def is_signed(data: bytes, signature: str, keys: list[str], place: str) -> bool:
     return subprocess.run(command, cwd=place, input=data, capture_output=True, check=False).returncode == 0
 
 
+def list_documents(directory: str) -> list[str]:
+    names = os.listdir(directory) if os.path.isdir(directory) else []
+    return sorted(name for name in names if name.endswith(".json"))
+
+
 def read_signatures(
     directory: str, keys: list[str], events: list[tuple[str, str]], problems: list[str]
 ) -> list[Statement]:
     """Return all statements with a valid signature that agree with the event log."""
     good, previous, files = [], {}, {""}
-    names = os.listdir(directory) if os.path.isdir(directory) else []
-    names = sorted(name for name in names if name.endswith(".json"))
+    names = list_documents(directory)
     with tempfile.TemporaryDirectory() as place:
         for name in names:
             with open(os.path.join(directory, name), "rb") as file:
@@ -88,7 +125,7 @@ def read_signatures(
                 right = canonical(record) + b"\n" == data and is_signed(
                     canonical(said), record["signature"], keys, place
                 )
-            except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+            except DAMAGE:
                 right = False
             if not right:
                 problems.append(f"{name}: changed, or not signed with any of the given keys")
@@ -126,14 +163,49 @@ def read_report(path: str, good: list[Statement], problems: list[str]) -> bool:
     return False
 
 
+def read_rehearsals(directory: str, problems: list[str]) -> list[Rehearsal]:
+    """Return the passed rehearsals. A recovery continues without the event log, so its record is not compared."""
+    passed = []
+    for name in list_documents(directory):
+        with open(os.path.join(directory, name), "rb") as file:
+            data = file.read()
+        try:
+            record = json.loads(data)
+            has_generated_name = name.startswith(("drill", "recovery-"))
+            is_rehearsal = name.startswith("drill") if has_generated_name else record["scenario"] == "rehearsal"
+            if record["result"] == "passed" and is_rehearsal:
+                # If the clock was set back, a step may be dated after the end or before the beginning.
+                moments = [record["began"], record["ended"], *(step["began"] for step in record["steps"])]
+                times = [parse_time(moment) for moment in moments]
+                passed.append(Rehearsal(max(times), min(times), record["node"].lower(), name))
+        except DAMAGE:
+            problems.append(f"{name}: this record is damaged")
+    return passed
+
+
+def confirm_rehearsals(passed: list[Rehearsal], checks: list[KeyCheck], signed: set[int], problems: list[str]) -> None:
+    """Find each passed rehearsal's key check in the event log. One event confirms only one rehearsal."""
+    unused = sorted(checks)
+    for rehearsal in sorted(passed):
+        earliest, latest = rehearsal.began - TOLERANCE, rehearsal.ended + TOLERANCE
+        check = next((one for one in unused if one.node == rehearsal.node and earliest <= one.time <= latest), None)
+        if check is None:
+            problems.append(f"{rehearsal.name}: the event log does not contain this rehearsal")
+            continue
+        unused.remove(check)
+        doubt = "" if check.number in signed else ", which is not signed"
+        print(f"{rehearsal.name}: passed, according to event {check.number}{doubt}")
+
+
 def main(directory: str, key_file: str, *reports: str) -> int:
     problems: list[str] = []
     with open(key_file) as file:
         keys = [line.strip() for line in file if line.strip()]
-    events = read_log(os.path.join(directory, "ledger.jsonl"), problems)
+    events, checks = read_log(os.path.join(directory, "ledger.jsonl"), problems)
     good = read_signatures(os.path.join(directory, "evidence"), keys, events, problems)
     unsigned = [path for path in reports if read_report(path, good, problems)]
     signed = {number for one in good for first, last in one["written"] for number in range(first, last + 1)}
+    confirm_rehearsals(read_rehearsals(os.path.join(directory, "drills"), problems), checks, signed, problems)
     others = [f"  {number} {one[1]}" for number, one in enumerate(events, 1) if number not in signed]
     print(f"{len(events)} events, {len(events) - len(others)} signed by the run that recorded them")
     if others:

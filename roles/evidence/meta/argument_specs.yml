@@ -5,8 +5,8 @@ argument_specs:
   main:
     short_description: Sign the event log and reports
     description:
-      - Signs the end of the event log, together with this run's events and reports, so that an auditor can verify them
-        with C(verify_evidence.py). Include the role at the end of a run. It does nothing if no key is set.
+      - Signs the end of the event log, additional reports and any events that this run has left unsigned, so that an
+        auditor can verify them with C(verify_evidence.py). It does nothing if no key is set.
       # `make pages` writes the rest of the description from the table of settings.
       - The role reads the following variables. Set them in the inventory, on the play or on the role.
       - 'C(dsm_store_path): The backup store''s directory.'

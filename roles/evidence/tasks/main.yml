@@ -16,17 +16,14 @@
     - name: Sign the event log and reports
       when: "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
       block:
+        # The module's action plugin first signs any events that this run has left unsigned.
         - name: Prepare the statement to sign
           kmsops.fortanix_dsm.evidence:
             store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(evidence_store) }}"
             cluster_id: "{{ (__evidence_cluster_id | length > 0) | ternary(__evidence_cluster_id, omit) }}"
-            # The head of the event log at the start of the run. Later events belong to this run. If it is unknown, none do.
-            began: "{{ ('head' in __evidence_log) | ternary(__evidence_log.head | default({}, true), omit) }}"
             reports: "{{ evidence_reports }}"
             checksums: "{{ evidence_checksums }}"
           delegate_to: "{{ evidence_store }}"
-          vars:
-            __evidence_log: "{{ (hostvars.localhost | default({})).__dsm_event_log | default({}) | kmsops.fortanix_dsm._from_host }}"
           register: __evidence_found
 
         - name: Sign the statement on the controller
@@ -61,7 +58,7 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        result: "{{ __evidence_is_stored | ternary('The signature is stored on ' ~ evidence_store ~ '.', 'Nothing was signed.') }}"
+        result: "{{ __evidence_is_stored | ternary('The signature is stored on ' ~ evidence_store ~ '.', 'No further signature was stored.') }}"
       no_log: false
       vars:
         __evidence_is_stored: "{{ __evidence_found is succeeded and __evidence_signed is succeeded and __evidence_kept.file is defined }}"

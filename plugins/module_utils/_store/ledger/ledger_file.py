@@ -13,6 +13,7 @@ import os
 import time
 import typing as t
 
+from ..._base import recorded_events
 from ..._base.errors import Refused, Unreadable
 from ..._base.filesystem.atomic_write import sync_directory
 from ..._base.filesystem.disk import explain_write_error
@@ -39,6 +40,7 @@ class LedgerFile:
     def __init__(self, path: str) -> None:
         self.path = path
         root, cluster_id = os.path.split(os.path.dirname(path))
+        self._cluster_id = cluster_id
         repair = build_store_command("ledger", state="repaired", store=root, cluster_id=cluster_id, events="false")
         text = "Repair the event log, which keeps the damaged file and all intact events, and reports any lost events"
         self.ways = (Way(text, repair),)
@@ -134,6 +136,7 @@ class LedgerFile:
                 new = self._following(run_id, records)
                 if new:
                     self._write(descriptor, b"".join(event.line() for event in new))
+                    recorded_events.note_events(self._cluster_id, new[0].sequence, new[-1].sequence, new[-1].hash)
         except OSError as error:
             raise explain_write_error(self.path, error) from None
         self.advance_checkpoint()

@@ -4,10 +4,10 @@
 
 """Signs the event log with a key on the controller, and keeps the signatures in the store's ``evidence`` directory.
 
-Anyone with write access to the store can append events or replace the log. Each run therefore signs a *statement*
-covering the last event, the run's own events and its report checksums. The statement also includes the previous
-signature's checksum, so that deletions are detected. Each signed statement is an immutable file, which
-``verify_evidence.py`` can check without this collection.
+Anyone with write access to the store can append events or replace the log. The controller therefore signs a *statement*
+whenever its run has recorded events or written a report. The statement covers the log up to one event, and lists the
+run's own events and report checksums. It also includes the previous signature's checksum, so that deletions are
+detected. Each signed statement is an immutable file, which ``verify_evidence.py`` can check without this collection.
 """
 
 from __future__ import annotations
@@ -30,6 +30,7 @@ from ..._base.parsers.json_documents import (
     parse_json_object,
 )
 from ..._base.process.runner import Runner
+from ..._base.recorded_events import RecordedEvents
 from ..store import ClusterStore, list_directory
 from .events import parse_event_lines
 from .log_lines import open_log, read_lines
@@ -65,13 +66,8 @@ def draft_statement(
     count = len(hashes) - 1
     start = count if began is None else int(began.get("sequence") or 0)
     if began and start and not _fits_log({"events": start, "head": began.get("hash")}, hashes):
-        raise Refused(
-            f"The event log has changed since this run started: event {start} is missing or different.",
-            "LOG_EXCHANGED",
-            "Nothing was signed. Find out who modified the store during the run. The log file's modification time "
-            "shows when.",
-        )
-    earlier, previous = _read_statements(store)
+        raise _explain_exchanged_log(start)
+    earlier, previous = _read_statements(store, _list_signature_files(store))
     sums = dict(checksums or {})
     for path in reports:
         content = _read_report(path)
@@ -86,6 +82,44 @@ def draft_statement(
     written = _build_ranges(number for number in range(start + 1, count + 1) if number not in by_timers)
     cluster = store.identity.cluster_id
     return dict(head, format=1, cluster=cluster, written=written, reports=sums, previous=previous), log_state
+
+
+def draft_own_statement(
+    store: ClusterStore, recorded: RecordedEvents, checksums: t.Mapping[str, str]
+) -> dict[str, t.Any]:
+    """Return a statement about exactly these events and reports. Without events, it ends at the log's last event.
+
+    A recovery signs after each step, so this normally reads neither the whole log nor the older signatures.
+    """
+    if recorded["written"]:
+        head = {"events": recorded["written"][-1][1], "head": recorded["head"]}
+        if not _is_in_log(store, head):
+            raise _explain_exchanged_log(recorded["written"][-1][1])
+    else:
+        head = _read_head(store)
+    _newest, previous = _read_statements(store, _list_signature_files(store)[-1:])
+    contents = {"written": recorded["written"], "reports": dict(checksums)}
+    return {**head, **contents, "format": 1, "cluster": store.identity.cluster_id, "previous": previous}
+
+
+def _explain_exchanged_log(sequence: int) -> Refused:
+    return Refused(
+        f"The event log has changed since this run started: event {sequence} is missing or different.",
+        "LOG_EXCHANGED",
+        "Nothing was signed. Find out who modified the store during the run. The log file's modification time "
+        "shows when.",
+    )
+
+
+def _read_head(store: ClusterStore) -> dict[str, t.Any]:
+    chain = store.ledger.require_intact()
+    return {"events": chain.count, "head": chain.head.hash if chain.head else ""}
+
+
+def _is_in_log(store: ClusterStore, statement: t.Mapping[str, t.Any]) -> bool:
+    """Return :func:`_fits_log`. The whole log is read only if it does not end with the statement's last event."""
+    ends_there = _read_head(store) == {"events": statement.get("events"), "head": statement.get("head")}
+    return ends_there or _fits_log(statement, _read_event_hashes(store)[0])
 
 
 def _count_signed(statements: t.Iterable[t.Mapping[str, t.Any]], hashes: t.Sequence[str]) -> int:
@@ -134,11 +168,7 @@ def write_signature(
     store: ClusterStore, statement: t.Mapping[str, t.Any], signature: str, write: bool
 ) -> tuple[str, bool]:
     """Save a signed statement in the store. Return its path and whether it is new."""
-    if (
-        statement.get("cluster") != store.identity.cluster_id
-        or not _fits_log(statement, _read_event_hashes(store)[0])
-        or not signature
-    ):
+    if statement.get("cluster") != store.identity.cluster_id or not _is_in_log(store, statement) or not signature:
         raise Refused(
             "This signature does not belong to this cluster's event log.",
             "EVIDENCE_FOREIGN",
@@ -191,11 +221,16 @@ def _build_file_name(statement: t.Mapping[str, t.Any]) -> str:
     return f"{statement['events']:08d}-{hash_json(statement)[:16]}.json"
 
 
-def _read_statements(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], str]:
-    """Return all statements keyed by file name, and the newest file's SHA-256."""
+def _list_signature_files(store: ClusterStore) -> list[str]:
+    """Return the names of the signature files, in the order of their last events."""
+    return [name for name in list_directory(store.path, "evidence") if name.endswith(".json")]
+
+
+def _read_statements(store: ClusterStore, names: t.Iterable[str]) -> tuple[dict[str, dict[str, t.Any]], str]:
+    """Return the statements in these files keyed by file name, and the last file's SHA-256."""
     found = {}
     data = b""
-    for name in (name for name in list_directory(store.path, "evidence") if name.endswith(".json")):
+    for name in names:
         path = os.path.join(store.path, "evidence", name)
         data = read_bytes(path)
         with contextlib.suppress(ValueError, KeyError, TypeError):

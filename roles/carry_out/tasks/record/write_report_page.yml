@@ -21,9 +21,13 @@
       kmsops.fortanix_dsm.report_page:
         document: "{{ __carry_out_document }}"
         path: "{{ __carry_out_settings.report_directory }}/{{ __carry_out_document.id }}.html"
-        # The playbook signs the report at the end of the run.
         log: {signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"}
       register: carry_out_page
+
+- name: Sign the report
+  ansible.builtin.import_tasks: sign_report_page.yml
+  vars:
+    __carry_out_checksums: "{{ carry_out_page.checksums | default({}) }}"
 
 - name: Warn that the report could not be written
   kmsops.fortanix_dsm.show:

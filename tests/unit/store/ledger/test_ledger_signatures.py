@@ -11,11 +11,14 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import module_run
 import pytest
 from many_backups import CLUSTER, Filler
 from report_documents import example
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import recorded_events
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures, ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -100,6 +103,90 @@ def test_all_is_signed_when_the_log_began_with_signed_runs(site: Site) -> None:
     )
     assert site.audit(site.report)[0] == 0
     assert ledger_signatures.draft_statement(site.store, site.head(), ())[0] == {}, "there is nothing new to sign"
+
+
+def take_own_events() -> recorded_events.RecordedEvents:
+    own: recorded_events.RecordedEvents = recorded_events.take_result()[recorded_events.RESULT_KEY][CLUSTER]
+    return own
+
+
+def sign_own_events(site: Site, own: recorded_events.RecordedEvents) -> Path:
+    said = ledger_signatures.draft_own_statement(site.store, own, {})
+    signed = ledger_signatures.sign_statement(Runner(), str(site.key), said)
+    return Path(ledger_signatures.write_signature(site.store, *signed, True)[0])
+
+
+def test_a_call_signs_no_event_that_another_run_has_recorded_meanwhile(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    recorded_events.take_result()
+    for subject in ("own1", "own2", "stranger1", "own3", "stranger2"):
+        with monkeypatch.context() as other_process:
+            if subject.startswith("stranger"):
+                other_process.setattr(recorded_events, "_BY_CLUSTER", {})
+            site.record(subject)
+    # A repeated event is not recorded again.
+    site.record("stranger1")
+    own = take_own_events()
+    assert own["written"] == [[3, 4], [6, 6]]
+    sign_own_events(site, own)
+    code, told = site.audit()
+    assert code == 3 and "7 events, 3 signed" in told and '"own' not in told and told.count('"stranger') == 2
+
+
+def test_own_events_are_not_signed_after_they_have_been_replaced(site: Site) -> None:
+    before = site.log.read_bytes()
+    recorded_events.take_result()
+    site.record("own")
+    own = take_own_events()
+    site.log.write_bytes(before)
+    site.record("stranger")
+    with pytest.raises(DsmError, match="event 3 is missing or different"):
+        sign_own_events(site, own)
+
+
+def test_the_signatures_of_single_calls_form_a_chain(site: Site) -> None:
+    recorded_events.take_result()
+    files = []
+    for subject in ("dr1", "dr2"):
+        site.record(subject)
+        files.append(sign_own_events(site, take_own_events()))
+    files[0].unlink()
+    assert "the previous signature is missing" in site.audit()[1]
+
+
+def test_a_module_that_fails_still_reports_its_events(site: Site) -> None:
+    def record_and_fail(_context: object) -> Any:
+        site.record("own")
+        raise DsmError("It failed.", "OUT_OF_ORDER")
+
+    site.record("earlier")
+    result = module_run.call(lambda: run_module({}, record_and_fail), {}).result
+    assert result["failed"] and result["recorded_events"] == {
+        CLUSTER: {"written": [[4, 4]], "head": site.head()["hash"]}
+    }
+
+
+@pytest.mark.parametrize(
+    ("changes", "finding"),
+    [
+        ({"began": "2020-01-01T00:00:00Z", "ended": "2020-01-01T01:00:00Z"}, "does not contain this rehearsal"),
+        ({"node": "dr2"}, "does not contain this rehearsal"),
+        ({}, "does not contain this rehearsal"),
+        ({"ended": "yesterday"}, "this record is damaged"),
+        ({"result": "aborted", "ended": None}, ""),
+    ],
+    ids=["backdated", "other node", "same time", "damaged", "interrupted"],
+)
+def test_a_passed_rehearsal_needs_its_own_event(site: Site, changes: dict[str, Any], finding: str) -> None:
+    event, _new = site.store.ledger.append(run_id="", kind="proved", subject="dr1", data={"backup": "1"})
+    real = {"result": "passed", "node": "DR1", "began": event.time, "ended": event.time, "steps": []}
+    (site.directory / "drills").mkdir()
+    (site.directory / "drills/drill-1.json").write_text(json.dumps(real))
+    (site.directory / "drills/drill-2.json").write_text(json.dumps({**real, **changes}))
+    code, told = site.audit()
+    assert "drill-1.json: passed, according to event 3, which is not signed" in told
+    assert (code, told.count("WRONG: drill-2.json")) == ((1, 1) if finding else (3, 0)) and finding in told
 
 
 def test_every_byte_counts(site: Site) -> None:
