@@ -67,7 +67,8 @@ def test_the_spares_join_in_isolation_and_all_nodes_are_wiped(prepared: Site) ->
     assert record["checks"] == {"names": ["payments"], "result": "passed"}
     assert record["not_proved"] == ["that clients reach the recovery"]
     page = (reports / f"{record['id']}.html").read_text("utf-8")
-    assert "payments" in page and "spare1, spare2" in page
+    assert "check: payments" in page and "spare1, spare2" in page
+    assert all(f"clean up: {host}" in page for host in HOSTS)
     assert SECRET not in played.output + page + json.dumps(record)
 
 

@@ -93,17 +93,21 @@ def begin_record(drill_id: str, scenario: str, now: float, earlier: Drill | None
     )
 
 
-def begin_step(drill: Drill, name: str, now: float, backup: Drill | None = None, message: str = "") -> dict[str, t.Any]:
+def begin_step(
+    drill: Drill, name: str, now: float, backup: Drill | None = None, message: str = "", subject: str = ""
+) -> dict[str, t.Any]:
     """End the previous step and begin the next one.
 
     :param backup: the backup that is restored, once it is known
     :param message: why the previous step failed, if another attempt follows
+    :param subject: the check that the step runs, or the node that it cleans up
     """
     found = _close_step(drill, now, "failed" if message else "ok", message)
     if backup is not None:
         found["backup"] = dict(backup)
         found = _add_data_loss(found)
-    found["steps"].append(_build_step(name, now, STEPS[name][0], 0.0, "failed", _RUNNING))
+    step = _build_step(name, now, STEPS[name][0], 0.0, "failed", _RUNNING)
+    found["steps"].append({**step, "subject": subject} if subject else step)
     return _add_summary(found)
 
 

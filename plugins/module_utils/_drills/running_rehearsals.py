@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Determines from their records which rehearsals may still be running. No side effects.
+"""Determines from their records which rehearsals may still be running, or were interrupted. No side effects.
 
 A killed run leaves the same record as an active one, so a rehearsal counts as running until its step is overdue.
 """
@@ -46,6 +46,17 @@ def find_running_rehearsals(drills: t.Sequence[Drill], now: float) -> dict[str, 
         if now <= due and not is_in_the_future(progress, now):
             found[node] = RunningRehearsal(drill["id"], step, format_utc_time(due), scope.spares)
     return found
+
+
+def list_interrupted_rehearsals(drills: t.Sequence[Drill], now: float, node: str, own_id: str) -> list[Drill]:
+    """Return the rehearsals that have not ended and are no longer running.
+
+    :param node: the node on which the calling run has worked, so that no other rehearsal can still be using it
+    :param own_id: the ID of the calling run's open record, or ""
+    """
+    elsewhere = [one.record for name, one in find_running_rehearsals(drills, now).items() if name != node]
+    unfinished = (drill for drill in drills if drill["result"] == ABORTED and is_rehearsal(drill))
+    return [drill for drill in unfinished if drill["id"] not in (own_id, *elsewhere)]
 
 
 def _compute_time_limit(step: str, repeats: int, last_passed: Drill) -> float:

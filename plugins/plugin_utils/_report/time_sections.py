@@ -138,12 +138,11 @@ def _place_steps(steps: t.Iterable[Record], began: float) -> list[TimedStep]:
     """
     placed: list[TimedStep] = []
     for step in steps:
-        name = coerce_text(step.get("name"), "unnamed step")
         state = _STEP_STATES.get(coerce_text(step.get("result")), "unknown")
         category = coerce_text(step.get("spent_on"))
         earliest = placed[-1].end if placed else began
         timed = TimedStep(
-            name="check keys" if name == "prove" else name,
+            name=_name_step(step),
             state=state,
             start=max(earliest, parse_timestamp(step.get("began")) or 0.0),
             seconds=max(coerce_number(step.get("seconds")) or 0.0, 0.0),
@@ -153,6 +152,12 @@ def _place_steps(steps: t.Iterable[Record], began: float) -> list[TimedStep]:
         )
         placed.append(timed)
     return placed
+
+
+def _name_step(step: Record) -> str:
+    """Return a step's name, followed by the check that it ran or the node that it cleaned up."""
+    name = coerce_text(step.get("name"), "unnamed step")
+    return ": ".join(filter(None, ("check keys" if name == "prove" else name, coerce_text(step.get("subject")))))
 
 
 def _select_steps(steps: t.Sequence[TimedStep]) -> list[TimedStep]:

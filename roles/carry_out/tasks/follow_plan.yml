@@ -82,3 +82,10 @@
         - __carry_out_served.drill is not defined
       vars:
         __carry_out_document: "{{ carry_out_reported.drill }}"
+
+    - name: Write the reports of interrupted rehearsals
+      ansible.builtin.include_tasks: record/report_interruptions.yml
+      when:
+        - __carry_out_settings.report_directory | length > 0
+        - carry_out_plan.done | default([]) | length > 0
+        - carry_out_plan.log.cluster_id is defined

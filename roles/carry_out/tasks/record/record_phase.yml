@@ -9,6 +9,7 @@
     id: "{{ carry_out_record.open_id }}"
     state: step
     step: "{{ __carry_out_phase }}"
+    subject: "{{ __carry_out_phase_subject | default('') }}"
     backup: "{{ carry_out_plan.record.backup_id }}"
     run: "{{ carry_out_plan.record.timed_since | kmsops.fortanix_dsm._measure_run_time | default(omit, true) }}"
   delegate_to: "{{ __carry_out_settings.store_host }}"

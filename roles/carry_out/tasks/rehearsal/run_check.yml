@@ -2,6 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Runs __carry_out_site_step, an entry of dsm_rehearsal_checks. Its arguments and its output may be secrets.
+- name: Record the phase
+  ansible.builtin.import_tasks: ../record/record_phase.yml
+  vars:
+    __carry_out_phase: check
+    __carry_out_phase_subject: "{{ __carry_out_site_step.name }}"
+
 - name: Run one of the team's checks
   block:
     - name: Run the check's command (at most 30 min)

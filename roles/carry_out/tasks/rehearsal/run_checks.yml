@@ -1,11 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the phase
-  ansible.builtin.import_tasks: ../record/record_phase.yml
-  vars:
-    __carry_out_phase: check
-
 - name: Run each check
   ansible.builtin.include_tasks: rehearsal/run_check.yml
   loop: "{{ __carry_out_step.checks }}"

@@ -6,6 +6,7 @@
   ansible.builtin.import_tasks: ../record/record_phase.yml
   vars:
     __carry_out_phase: clean up
+    __carry_out_phase_subject: "{{ __carry_out_step.node }}"
 
 - name: Record that the recovery is abandoned
   ansible.builtin.import_tasks: ../record/append_event.yml
