@@ -5,8 +5,13 @@
 from __future__ import annotations
 
 import json
+import os
+import re
+import shlex
+import shutil
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 from typing import Any
 
@@ -41,6 +46,11 @@ def audit(site: Site, *reports: Path) -> tuple[int, str]:
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.stderr == ""
     return done.returncode, done.stdout
+
+
+def count_events(site: Site) -> int:
+    (log,) = site.file("store1", STORE).glob("*/ledger.jsonl")
+    return len(log.read_bytes().splitlines())
 
 
 def test_a_rehearsal_signs_its_events_and_its_report(prepared: Site) -> None:
@@ -91,10 +101,12 @@ def test_a_run_that_failed_is_signed_as_well(prepared: Site, playbook: str) -> N
     if playbook == "fail_over":
         prepared.lose_production()
     prepared.fail("restore", "dr1", "OUT_OF_ORDER")
+    before = count_events(prepared)
     played = prepared.play(playbook, dsm_confirm="dr1", **signing(prepared))
     assert played.code != 0 and "OUT_OF_ORDER" in played.codes
-    (record,) = prepared.file("store1", STORE).glob("*/evidence/*.json")
-    assert json.loads(record.read_text())["statement"]["written"]
+    assert (
+        f" events, {count_events(prepared) - before} signed" in audit(prepared)[1] and count_events(prepared) > before
+    )
     report = page(prepared, "*")
     assert f"{report}: signed 20" in audit(prepared, report)[1] and "OUT_OF_ORDER" in report.read_text("utf-8")
 
@@ -129,10 +141,94 @@ def test_a_recovery_does_not_fail_for_want_of_a_key(prepared: Site) -> None:
     assert played.code == 0 and "EVIDENCE_KEY_MISSING" in played.output
 
 
-def test_a_recovery_continues_although_the_store_dies_before_it_signs(prepared: Site) -> None:
+def test_a_recovery_continues_although_the_store_fails_while_it_signs(prepared: Site) -> None:
     prepared.lose_production()
-    # Only the task that signs asks this host.
-    prepared.world.hosts["spare2"].alive = False
-    played = prepared.play("fail_over", dsm_confirm="dr1", evidence_store="spare2", **signing(prepared))
-    assert "UNREACHABLE" in played.output and played.code == 0, played.output
-    assert "Restored on dr1" in played.summary and "dsm_open_service=true" in played.summary
+    prepared.fail("evidence", "store1", "DISK_FULL")
+    played = prepared.play("fail_over", dsm_confirm="dr1", **signing(prepared))
+    # The first attempt to sign has failed, and a later one has made up for it.
+    assert played.code == 0 and "DISK_FULL" not in played.summary, played.output
+    assert '"fenced"' not in audit(prepared, page(prepared, "recovery-*"))[1]
+
+    prepared.world.lost_at["evidence"] = "store1"
+    played = prepared.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, **signing(prepared))
+    assert prepared.served_by() == prepared.cluster_on("dr1"), played.output
+    assert "on store1 are not signed" in played.field("Warning"), played.output
+
+
+def test_a_shipment_only_warns_if_it_cannot_sign(prepared: Site) -> None:
+    prepared.deliver_scheduled("new")
+    before = len(prepared.events("shipped"))
+    played = prepared.play("ship_backups", dsm_evidence_key="/no/key")
+    assert played.code == 0 and "EVIDENCE_KEY_MISSING" in played.data.codes("warning"), played.output
+    assert len(prepared.events("shipped")) == before + 1
+
+
+def test_a_key_that_only_the_role_has_signs_the_earlier_events_of_its_run(prepared: Site) -> None:
+    record = {"store": STORE, "state": "appended", "kind": "joined", "subject": "own-node"}
+    role = {"name": "kmsops.fortanix_dsm.evidence"}
+    key = {"dsm_evidence_key": signing(prepared)["dsm_evidence_key"]}
+    tasks = [{"kmsops.fortanix_dsm.ledger": record}, {"ansible.builtin.include_role": role, "vars": key}]
+    path = prepared.top / "own.yml"
+    path.write_text(json.dumps([{"hosts": "store1", "gather_facts": False, "tasks": tasks}]), "utf-8")
+    played = prepared.play(str(path))
+    assert played.code == 0, played.output
+    told = audit(prepared)[1]
+    assert " events, 1 signed" in told and "own-node" not in told, told
+
+
+def test_the_next_run_writes_and_signs_the_report_of_an_interrupted_rehearsal(cut_off: Site) -> None:
+    played = cut_off.play("abort_recovery", dsm_confirm="dr1", **signing(cut_off))
+    report = page(cut_off)
+    assert played.code == 0 and report.name in played.summary, played.output
+    assert "Aborted" in report.read_text("utf-8") and "clean up: dr1" in report.read_text("utf-8")
+    assert f"{report}: signed 20" in audit(cut_off, report)[1]
+
+
+def run_printed_commands(site: Site, start: str, end: str) -> subprocess.CompletedProcess[str]:
+    """Run the commands of the evidence page for a period. ``ssh`` and ``sudo`` only run their command here."""
+    desk = Path(tempfile.mkdtemp(dir=site.top))
+    for name, script in {"ssh": 'shift; exec "$@"', "sudo": 'exec "$@"'}.items():
+        (desk / name).write_text(f"#!/bin/sh\n{script}\n", "utf-8")
+        (desk / name).chmod(0o700)
+    (desk / ".ansible").mkdir()
+    (desk / ".ansible/collections").symlink_to(site.top)
+    shutil.copy(site.top / "key.pub", desk / "dsm-evidence.pub")
+    _key, example, *commands = re.findall(
+        r"(?s)```console\n(.*?)```", (ROOT / "docs/options/evidence.md").read_text("utf-8")
+    )
+    (log,) = site.file("store1", STORE).glob("*/ledger.jsonl")
+    own = {"store": "store1", "cluster": log.parent, "reports": site.top / "pages", "from": start, "before": end}
+    assert re.findall(r"(\w+)=", example) == list(own)
+    script = "\n".join([*(f"{name}={shlex.quote(str(value))}" for name, value in own.items()), *commands])
+    environment = {"HOME": str(desk), "PATH": f"{desk}:{os.environ['PATH']}"}
+    return subprocess.run(["sh", "-ec", script], cwd=desk, env=environment, capture_output=True, text=True, check=False)
+
+
+@pytest.mark.parametrize("days", [1, pytest.param(7, marks=pytest.mark.slow(reason="runs four jobs on each day"))])
+def test_the_printed_commands_verify_a_site_and_detect_a_forged_rehearsal(site: Site, days: int) -> None:
+    def run(playbook: str, **variables: Any) -> None:
+        played = site.play(playbook, **variables)
+        assert played.code == 0 and "not signed" not in played.output, played.output
+
+    site.variables.update(signing(site))
+    run("prepare_dr_node", dsm_confirm="dr1")
+    run("rehearse", dsm_rehearsal_host="dr1")
+    for day in range(days):
+        site.wait(24 * 3600)
+        site.deliver_scheduled(f"day {day}")
+        for job in ("ship_backups", "verify_backups", "prune_backups"):
+            run(job)
+        run("report_readiness", dsm_fail_when="never")
+    done = run_printed_commands(site, "2020-01-01", "2100-01-01")
+    assert done.returncode == 0 and done.stdout.endswith("\nINTACT\n"), done.stdout + done.stderr
+    assert f"{page(site).name}: signed 20" in done.stdout and "readiness.html: signed 20" in done.stdout
+    earlier = run_printed_commands(site, "2020-01-01", "2020-04-01")
+    assert earlier.returncode == 0 and page(site).name not in earlier.stdout and "readiness.html" in earlier.stdout
+
+    (record,) = site.file("store1", STORE).glob("*/drills/*.json")
+    year = record.name[len("drill-") :][:4]
+    forged = record.with_name(record.name.replace(year, "2020", 1))
+    forged.write_text(re.sub(rf'("|drill-){year}', r"\g<1>2020", record.read_text("utf-8")), "utf-8")
+    done = run_printed_commands(site, "2020-01-01", "2100-01-01")
+    assert done.returncode == 1 and done.stdout.count("WRONG") == 1, done.stdout + done.stderr
+    assert f"WRONG: {forged.name}: the event log does not contain this rehearsal" in done.stdout
