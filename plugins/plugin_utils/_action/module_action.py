@@ -21,7 +21,6 @@ from .running_task import RunningTask
 SKIP_SILENT = "__dsm_skip_if_silent"
 WAITS_FOR_SITE = "__dsm_waits_for_site"
 NEW_LOGIN = "__dsm_new_login"
-SIGNS_REPORTS = "__dsm_signs_reports"
 #: The task is the last of its step that changes the node. Its module then reads the node, as an observation does.
 READS_BACK = "__dsm_reads_back"
 
@@ -63,6 +62,5 @@ def _read_call_options(task: RunningTask) -> CallOptions:
         skips_if_silent=bool(task.read_variable(SKIP_SILENT)),
         waits_for_site=bool(task.read_variable(WAITS_FOR_SITE)),
         new_login=bool(task.read_variable(NEW_LOGIN)),
-        signs_reports=bool(task.read_variable(SIGNS_REPORTS)),
         read_back=build_read_back_options(task.settings, task.target) if task.read_variable(READS_BACK) else {},
     )

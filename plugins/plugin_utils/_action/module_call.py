@@ -86,8 +86,6 @@ class CallOptions:
     prefers_controller: bool = False
     #: The Python interpreter for the module, if it is not the host's usual one
     python: str = ""
-    #: The ``evidence`` task signs and stores its ``checksums`` itself. A failure is only a warning.
-    signs_reports: bool = False
 
 
 class ModuleCall:
@@ -321,13 +319,8 @@ class ModuleCall:
         return result
 
     def _use_evidence(self) -> Data:
-        """Sign a task's reports, or run the module after signing whatever this run has left unsigned."""
-        arguments = self._arguments
-        if self._options.signs_reports:
-            if not self._is_preview:
-                Signer(self._task).sign_reports(arguments["store"], arguments["cluster_id"], arguments["checksums"])
-            return {"changed": False}
-        if arguments.get("state", "read") == "read" and not self._is_preview:
+        """Run the module after signing whatever this run has left unsigned."""
+        if self._arguments.get("state", "read") == "read" and not self._is_preview:
             Signer(self._task).sign()
         return self._change_store()
 
