@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
+from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 from .._output.stdout_owner import is_collection_file
@@ -36,6 +38,11 @@ class ModuleAction(ActionBase):
         result: Data = super().run(tmp, task_vars)
         task = RunningTask(self._task, self._connection, task_vars or {}, self._templar.template, self._execute_module)
         return {**result, **self.CALL(task, self._resolve_module(), self._task.args, _read_call_options(task)).run()}
+
+    def cleanup(self, force: bool = False) -> None:
+        """Remove the temporary files on the host. Losing a store while signing must not discard the module's result."""
+        with contextlib.suppress(AnsibleConnectionFailure):
+            super().cleanup(force)
 
     def _resolve_module(self) -> str:
         """Return the module's name, following any redirect in ``meta/runtime.yml``."""
