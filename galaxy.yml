@@ -47,5 +47,9 @@ build_ignore:
   - molecule
   - requirements
   - simulator
-  - tests
+  # Everything in tests except config.yml, which Automation Hub requires. These patterns cannot express an exception.
+  - tests/[!c]*
+  - tests/com*
+  - tests/conftest.py
+  - tests/contract
   - "*.tar.gz"

@@ -49,6 +49,13 @@ def find_shipped_python(folder: Path, build_ignore: list[str]) -> Iterator[Path]
             yield path
 
 
+def test_the_tarball_has_only_the_configuration_of_the_tests() -> None:
+    build_ignore = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["build_ignore"]
+    paths = ["tests", *(f"tests/{path.name}" for path in (ROOT / "tests").iterdir())]
+    shipped = [path for path in paths if not any(fnmatch.fnmatch(path, pattern) for pattern in build_ignore)]
+    assert shipped == ["tests", "tests/config.yml"]
+
+
 def test_mypy_reads_all_python_that_is_shipped(monkeypatch: pytest.MonkeyPatch) -> None:
     mypy = pytest.importorskip("mypy.main", reason="the environments of make compat have no linters")
     build_ignore = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["build_ignore"]
