@@ -25,6 +25,10 @@
         # AWX jobs also connect to these hosts and need their host keys.
         __discover_more_hosts: "{{ 'other_reached_hosts' | kmsops.fortanix_dsm._site }}"
 
+    - name: Keep the appliances' answers if the site had no inventory
+      ansible.builtin.include_tasks: private/tasks/keep_discovered_answers.yml
+      when: "'discovery_groups' | kmsops.fortanix_dsm._site == ['all']"
+
     - name: Determine the operator's next step
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out

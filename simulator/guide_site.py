@@ -83,7 +83,6 @@ SOURCE = {"name": LANDING, "address": LANDING_ADDRESS, "user": "dsmbackup", "pat
 FILLED_IN: dict[str, Any] = {
     "dsm_apply_config_argv": ["apply-config", "{config}"],
     "dsm_backup_now_argv": ["backup-now"],
-    "dsm_api_key": "{{ vault_dsm_api_key }}",
     "dsm_restore_steps": [{"name": "restore", "argv": ["restore", "{archive}"], "key_error": "SEALED"}],
     "dsm_replication_steps": [{"name": "copies", "argv": ["set-copies", "{datacenter}", "{copies}", "{node}"]}],
     "dsm_isolation": "firewall",

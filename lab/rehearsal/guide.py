@@ -68,12 +68,14 @@ class Inventory:
             dsm_backup={"cron_schedule": lab["lab_backup_schedule"], "scp": scp},
             dsm_apply_config_argv=lab["dsm_apply_config_argv"],
             dsm_backup_now_argv=lab["dsm_backup_now_argv"],
-            dsm_api_key="{{ vault_dsm_api_key }}",
             dsm_restore_steps=lab["dsm_restore_steps"],
             dsm_replication_steps=lab["dsm_replication_steps"],
             dsm_isolation="firewall",
             dsm_rehearsal_allowed=True,
         )
+        # Earlier releases do not write the reference.
+        if "dsm_api_key" not in found:
+            self.set(dsm_api_key="{{ vault_dsm_api_key }}")
         if "dsm_api_ca" not in found:
             self.set(dsm_api_ca=str(controller.CA_FILE))
         if address := lab.get("dsm_appliance", {}).get("recovery_address"):

@@ -35,11 +35,6 @@ options:
     description: Directory of the backup store.
     type: path
     default: /srv/dsm-store
-  thorough:
-    description: >-
-      Whether to also collect information that no setting depends on, such as CronJobs and database statistics.
-    type: bool
-    default: true
   timeout:
     description:
       - Time to wait for each command, in seconds. A command that times out is retried once, with three times the
@@ -76,7 +71,6 @@ def main() -> None:
         config_path={"type": "path", "default": "/etc/dsm/config.yaml"},
         deliveries={"type": "list", "elements": "path", "default": []},
         store_path={"type": "path", "default": "/srv/dsm-store"},
-        thorough={"type": "bool", "default": True},
         **module.build_appliance_spec(),
         **build_local_api_spec(),
     )

@@ -14,8 +14,6 @@ from guide_site import BACKUP, SIMULATION
 from playbook_site import NODES, Played, Site
 from site_appliance import CONFIG_PATH, SECRET, SETTINGS
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance_guesses
-
 #: Modules that change a cluster. With a host of production, or as the join, they change production.
 CHANGING = ("cluster_remove", "cluster_reset", "cluster_create", "backup_run")
 #: What reading shows. People choose the address of the DR site.
@@ -56,7 +54,7 @@ def test_reading_prints_every_setting_and_changes_nothing(undiscovered: Site) ->
     assert played.code == 0, played.output
     assert pasted(played) == {"dsm_config_path": CONFIG_PATH, "dsm_appliance": FOUND}
     assert "# recovery_address: UNKNOWN" in played.summary
-    assert [one.name for one in appliance_guesses.GUESSES if one.name not in played.output] == []
+    assert "about other_subnet could not be verified" in played.output and "is correct:" not in played.output
     assert files_of(site) == before
     written = (site.top / "appliance-answers.json").read_text()
     assert set(json.loads(written)["hosts"]) == {"dc1-n1", "dr1", "store1"}
@@ -95,6 +93,10 @@ def test_discover_writes_the_settings_the_path_and_the_audit_backups(undiscovere
     assert written["dsm_audit_backup"] == written["dsm_backup"]
     assert "dsm_backup_exclude" in text
     assert "hunter2" not in text
+    assert "The inventory corrects this" in played.field("Note") and "Paste this" not in played.summary
+    assert "about audit_backups is wrong" in " ".join(played.entries("Warning"))
+    assert played.field("Backups").startswith("Already configured")
+    assert set(json.loads((site.top / "appliance-answers.json").read_text())["hosts"]) == {"dc1-n1", "dr1"}
 
 
 def test_the_vendor_s_commands_run_on_the_dr_node_alone(site: Site) -> None:

@@ -80,6 +80,14 @@ def test_what_cannot_be_read_is_no_inventory(undiscovered: Site) -> None:
     assert not (site.top / "inventory").exists()
 
 
+@pytest.mark.slow(reason="one more run of discover")
+def test_the_inventory_is_written_even_if_the_answers_cannot_be(undiscovered: Site) -> None:
+    (undiscovered.top / "a-file").touch()
+    played = undiscovered.play("discover", **SIMULATION, dsm_report_directory="a-file/reports")
+    assert played.code == 0 and "appliance-answers.json could not be written" in played.field("Warning"), played.output
+    assert played.field("Result").startswith("The inventory is in") and played.entries("Error") == []
+
+
 @pytest.fixture
 def completed(replaced: Site) -> Site:
     """dr1 is production. The inventory is that of the first day, with a comment of its owner."""

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Shows and writes the report in __dsm_appliance_report.
-- name: Show the details of each assumption
+- name: List the assumptions that could not be verified
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_appliance_report.details }}"
   no_log: false

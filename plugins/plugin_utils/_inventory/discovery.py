@@ -75,6 +75,7 @@ _SCHEDULE = ("cron_schedule", "backup_mode", "exclude_auditlog")
 #: The account and the directory on the store that the guide proposes for the backups of a restored cluster
 _RECOVERY_USER, _RECOVERY_PATH = "dsmbackup", "/home/dsmbackup/recovery"
 _RECOVERY_VARIABLES = ("dsm_recovery_backup", "dsm_recovery_sources")
+_API_KEY_LINE = 'dsm_api_key: "{{ vault_dsm_api_key }}"  # the API key of the canary app; add it to the vault'
 _NO_ROUTE = "the controller cannot reach the nodes' API"
 _EXIT_CODE_OF_TIMEOUT = 124
 _BUCKET_LINES = (
@@ -433,15 +434,32 @@ def format_variables_file(
         lines += map(_add_review_comment, appliance)
     for purpose, needed in variables.NEEDED.items():
         lines += ["", f"# For {purpose} (see docs/first-day.md for examples):"]
-        for name in needed:
-            if name not in _RECOVERY_VARIABLES:
-                state = "set already" if name in set_already else f"UNKNOWN, {variables.describe_variable(name)}"
-                lines.append(f"# {name}: {state}")
+        lines += [_format_needed_variable(name, set_already) for name in needed if name not in _RECOVERY_VARIABLES]
     lines += ["", *_format_replication_variable(set_already)]
     lines += ["", *_format_recovery_variables(found, set_already)]
     schedule = (found.backup or {}).get("cron_schedule")
     lines += ["", *safe_settings.format_safe_settings(schedule, set_already, found.service_name)]
     return "\n".join(lines) + "\n"
+
+
+def _format_needed_variable(name: str, set_already: t.Container[str]) -> str:
+    if name in set_already:
+        return f"# {name}: set already"
+    return _API_KEY_LINE if name == "dsm_api_key" else _format_unknown_variable(name)
+
+
+def _format_unknown_variable(name: str) -> str:
+    return f"# {name}: UNKNOWN, {variables.describe_variable(name)}"
+
+
+def omit_api_key_unless_present(new: str, existing: str) -> str:
+    """Return the new variables file, without the API key's reference unless the existing file has it.
+
+    Another file in that inventory may set the key, and the reference could override it.
+    """
+    if _API_KEY_LINE in existing:
+        return new
+    return new.replace(_API_KEY_LINE, _format_unknown_variable("dsm_api_key"))
 
 
 def _format_replication_variable(set_already: t.Container[str]) -> list[str]:

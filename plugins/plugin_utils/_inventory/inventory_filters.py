@@ -22,7 +22,15 @@ from .._common import unreadable_variables
 from .._settings import derived_variables, host_variables, run_state, value_checks, value_origins
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster
-from . import backup_destinations, connection_variables, discovery, home_destination, inventory_file, safe_settings
+from . import (
+    backup_destinations,
+    connection_variables,
+    discovery,
+    discovery_summary,
+    home_destination,
+    inventory_file,
+    safe_settings,
+)
 from .checks import setup_check, target_checks
 from .host_answers import HostAnswers
 from .host_selection import list_own_hosts
@@ -55,6 +63,7 @@ def plan_inventory_files(
     wanted: t.Mapping[str, t.Sequence[str]] | None = None,
     appliance: t.Sequence[str] = (),
     gaps: t.Sequence[str] = (),
+    checked: t.Mapping[str, t.Any] | None = None,
 ) -> dict[str, t.Any]:
     """Return the files for ``discover`` to write, or the reasons why it cannot write them.
 
@@ -65,6 +74,7 @@ def plan_inventory_files(
     :param wanted: the desired node groups, if production's members have changed
     :param appliance: the lines that set ``dsm_appliance``
     :param gaps: messages about appliance settings that could not be read
+    :param checked: the fields of an ``ApplianceCheck``
     """
     groups = resolve_group_names(groups, [*discovery.GROUPS, discovery.HOME])
     common = _find_common_connection(hostvars, hosts)
@@ -99,6 +109,7 @@ def plan_inventory_files(
     for path, text in existing.items():
         if path.endswith(discovery.VARIABLES_FILE):
             variables_yaml = safe_settings.omit_unless_present(variables_yaml, text)
+            variables_yaml = discovery.omit_api_key_unless_present(variables_yaml, text)
     texts = (
         discovery.build_inventory_files(found, directory, variables_yaml, connection)
         if writes_inventory
@@ -128,6 +139,11 @@ def plan_inventory_files(
         if not is_unreachable:
             to_do += discovery.describe_unanswered(name, run_state.read_record(HostAnswers, name))
     summary = discovery.format_next_steps(texts, directory, successor, host, to_do)
+    if not successor:
+        variables_text = texts.get(output or f"{directory.rstrip('/')}/{discovery.VARIABLES_FILE}", "")
+        check = discovery_summary.ApplianceCheck(**(checked or {}))
+        summary = summary.extended(discovery_summary.describe_appliance_check(check, variables_text))
+        summary = summary.extended(discovery_summary.describe_backup_settings(seen))
     if failback and successor:
         texts, summary = home_destination.follow_failback(texts, summary, failback)
     return {

@@ -22,6 +22,7 @@ argument_specs:
       - 'C(dsm_config_path): The path of the C(config.yaml) that was used to create the cluster.'
       - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
       - 'C(dsm_node_api_ca): The CA file on the nodes that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_store_path): The backup store''s directory.'
       - 'C(dsm_isolate_argv): Your command for isolating the DR node from clients and production.'
       - 'C(dsm_unisolate_argv): Your command for removing the network isolation.'
       - 'C(dsm_isolate_host): The host on which the isolation commands run.'

@@ -21,12 +21,31 @@
 - name: Inspect the host and search for config.yaml
   kmsops.fortanix_dsm.appliance_info:
     config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
-    thorough: false
+    store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"
     timeout: 20
   ignore_unreachable: true
   any_errors_fatal: false
   failed_when: false
   register: __dsm_appliance_read  # noqa: var-naming[no-role-prefix]
+
+- name: Find out where DSM delivers its backups
+  kmsops.fortanix_dsm.appliance_report:
+    hosts: "{{ __discover_hosts }}"
+  run_once: true
+  register: __discover_appliance
+
+- name: List the deliveries
+  kmsops.fortanix_dsm.appliance_info:
+    deliveries: "{{ __discover_appliance.delivery_paths }}"
+    store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"
+    timeout: 20
+  ignore_unreachable: true
+  any_errors_fatal: false
+  failed_when: false
+  when:
+    - __discover_appliance.delivery_paths | length > 0
+    - not __dsm_appliance_read.answers.installed | default(true)
+  register: __dsm_deliveries_read  # noqa: var-naming[no-role-prefix]
 
 - name: Compare the findings with the assumptions
   kmsops.fortanix_dsm.appliance_report:

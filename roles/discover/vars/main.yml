@@ -11,6 +11,7 @@ __discover_found: >-
   {{ hostvars | kmsops.fortanix_dsm._plan_inventory_files(
        __discover_hosts, discover_groups, __discover_appliance.config_path | default('dsm_config_path' | kmsops.fortanix_dsm._setting, true),
        others=__discover_others.results | default([]), appliance=__discover_appliance.block, gaps=__discover_appliance.gaps,
+       checked=__discover_appliance.for_discovery,
        directory='dsm_discover_directory' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._resolve_output_path(__discover_files_host),
        output=__discover_output | kmsops.fortanix_dsm._resolve_output_path(__discover_files_host),
        present=__discover_texts.results | default([]), production=[discover_production_hosts] | select | flatten(levels=1),

@@ -12,7 +12,7 @@ import recordings
 import yaml
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery, discovery_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.discovery import DiscoveredHost
 
 GROUPS = {group: group for group in discovery.GROUPS}
@@ -139,6 +139,30 @@ def test_a_restored_cluster_delivers_to_the_store_as_the_guide_says() -> None:
     shown = yaml.safe_load(example.replace("10 * * * *", "5 */2 * * *"))
     for name in ("dsm_recovery_backup", "dsm_recovery_sources"):
         assert yaml.safe_load(text)[name] == shown[name]
+
+
+def test_the_api_key_refers_to_the_vault_unless_another_file_may_set_it() -> None:
+    text = written(MEMBER)
+    assert yaml.safe_load(text)["dsm_api_key"] == "{{ vault_dsm_api_key }}"
+    assert "dsm_api_key" not in yaml.safe_load(written(MEMBER, set_already=("dsm_api_key",)))
+    assert discovery.omit_api_key_unless_present(text, text) == text
+    assert "\n# dsm_api_key: UNKNOWN" in discovery.omit_api_key_unless_present(text, "# dsm_api_key: UNKNOWN")
+
+
+@pytest.mark.parametrize(
+    ("before", "advice"),
+    [
+        (None, "Unknown"),
+        ({"backup": None, "applied": True}, "Not configured"),
+        ({"backup": {"scp": {}}, "applied": False}, "was not applied"),
+        ({"backup": {"scp": {}}, "applied": True}, "configure_backup is not needed"),
+    ],
+)
+def test_only_the_file_of_a_member_shows_whether_backups_are_configured(before: Any, advice: str) -> None:
+    member = MEMBER._replace(config={"config": "/c", "before": before} if before else {})
+    left_over = {"config": "/c", "before": {"backup": {"scp": {}}, "applied": True}}
+    node = DiscoveredHost("dr1", cluster=result("dr1"), config=left_over)
+    assert advice in str(discovery_summary.describe_backup_settings([node, member]).backups)
 
 
 def test_the_store_asks_the_api_only_if_the_controller_has_got_no_connection() -> None:

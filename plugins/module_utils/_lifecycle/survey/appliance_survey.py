@@ -112,11 +112,10 @@ class ApplianceSurvey:
         if found["kubectl"]["nodes"]["rc"] != 0:
             return found
         found["kubectl"]["pods"] = self._get("pods")
-        if self._params["thorough"]:
-            found["kubectl"]["cronjobs"] = self._get("cronjobs")
-            columns = "custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name"
-            listed = self._kubectl("get", "secrets", "--all-namespaces", "-o", columns)
-            found["secret_names"] = output_redaction.redact_kubectl_names(listed["stdout"][:_LONGEST])
+        found["kubectl"]["cronjobs"] = self._get("cronjobs")
+        columns = "custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name"
+        listed = self._kubectl("get", "secrets", "--all-namespaces", "-o", columns)
+        found["secret_names"] = output_redaction.redact_kubectl_names(listed["stdout"][:_LONGEST])
         try:
             workloads = Workloads(found["kubectl"]["pods"]["stdout"])
             members = kubectl.parse_nodes(found["kubectl"]["nodes"]["stdout"])
@@ -143,7 +142,7 @@ class ApplianceSurvey:
             words = pod_roles.build_nodetool_arguments(pod, settings)
             attempts.append({**appliance_redaction.redact_settings(tried), **self._nodetool(words, "status")})
             if attempts[-1]["rc"] == 0:
-                others = ("version", "describecluster", "tablestats") if self._params["thorough"] else ()
+                others = ("version", "describecluster", "tablestats")
                 return {"attempts": attempts, "nodetool": {name: self._nodetool(words, name) for name in others}}
         return {"attempts": attempts}
 

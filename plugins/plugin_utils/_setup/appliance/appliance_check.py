@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import typing as t
 
@@ -74,8 +75,9 @@ def _build_report(content: Data, known: Data) -> t.Any:
             "config_path": appliance_report.find_config_path(found),
             "block": appliance_report.format_settings_yaml(content, found),
             "to_paste": appliance_report.format_settings_to_paste(content, found),
-            "details": appliance_report.format_finding_details(found),
+            "details": appliance_report.format_unverified_findings(content, found),
             "summary": appliance_report.format_findings_summary(content, found),
+            "for_discovery": dataclasses.asdict(appliance_report.build_discovery_check(content, found)),
             "unread": [f"{host}: {why}" for host, why in content["unread"].items()],
             "file": json.dumps(content, indent=1) + "\n",
         }

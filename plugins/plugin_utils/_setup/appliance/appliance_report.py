@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats the ``check_appliance`` and ``test_dr_node`` reports and the settings to paste. No side effects."""
+"""Formats the reports about the assumptions, and the settings to paste. No side effects."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import typing as t
 
 from ....module_utils._base.settings import appliance, appliance_guesses, appliance_redaction
 from ..._inventory.discovery import format_yaml_scalar
+from ..._inventory.discovery_summary import ApplianceCheck
 from . import appliance_findings, dr_node_test_findings, site_findings
 from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, ApplianceAnswers, ApplianceFinding, Data
 
@@ -110,23 +111,52 @@ def format_settings_to_paste(content: Data, found: t.Sequence[ApplianceFinding])
     return ["Paste this into group_vars/all/dsm.yml (discover also writes it):", *lines] if lines else []
 
 
-def format_finding_details(found: t.Iterable[ApplianceFinding]) -> list[str]:
-    """Return one line for each assumption."""
-    return [_describe_finding(finding) for finding in found]
+def format_unverified_findings(content: Data, found: t.Sequence[ApplianceFinding]) -> list[str]:
+    """Return a line for each assumption that could not be verified, unless the summary has one."""
+    in_summary = _name_remark(content)
+    return [describe_finding(finding) for finding in found if finding.verdict == UNKNOWN and finding.name != in_summary]
 
 
 def format_findings_summary(content: Data, found: t.Sequence[ApplianceFinding]) -> list[str]:
     """Return the verdict, followed by a line for each assumption that does not hold."""
-    differing = [finding for finding in found if finding.verdict == DIFFERS]
-    unknown = sum(finding.verdict == UNKNOWN for finding in found)
+    wrong = [describe_finding(finding) for finding in found if finding.verdict == DIFFERS]
+    return [_format_verdict(content, found), *wrong, *_list_remarks(content, found), *describe_gaps(content)]
+
+
+def build_discovery_check(content: Data, found: t.Sequence[ApplianceFinding]) -> ApplianceCheck:
+    """Return the findings for the summary of ``discover``, which writes the settings that it can determine."""
+    wrong = [finding for finding in found if finding.verdict == DIFFERS]
+    return ApplianceCheck(
+        verdict=_format_verdict(content, found),
+        correctable=[describe_finding(finding) for finding in wrong if _has_correction(content, finding)],
+        unresolved=[describe_finding(finding) for finding in wrong if not _has_correction(content, finding)],
+        backup_command_hints=_list_remarks(content, found),
+        to_paste=format_settings_to_paste(content, found),
+    )
+
+
+def _has_correction(content: Data, finding: ApplianceFinding) -> bool:
+    """Return whether a finding has a complete value that differs from the current setting."""
+    is_new = finding.value not in (None, content["appliance"].get(finding.name))
+    return is_new and not appliance_redaction.is_redacted(finding.value)
+
+
+def _format_verdict(content: Data, found: t.Sequence[ApplianceFinding]) -> str:
     hosts = ", ".join(content["hosts"])
-    lines = [f"All assumptions that could be checked on {hosts} are correct. Another {unknown} could not be verified."]
-    if differing:
-        lines = [f"The appliances differ from {len(differing)} of {len(found)} assumptions (checked on {hosts})."]
-    lines += map(_describe_finding, differing)
-    always_shown = "new_cluster" if "test" in content else "backup_command"
-    lines += [_describe_finding(finding) for finding in found if finding.name == always_shown]
-    return lines + describe_gaps(content)
+    if wrong := sum(finding.verdict == DIFFERS for finding in found):
+        return f"The appliances differ from {wrong} of {len(found)} assumptions (checked on {hosts})."
+    unknown = sum(finding.verdict == UNKNOWN for finding in found)
+    return f"All assumptions that could be checked on {hosts} are correct. Another {unknown} could not be verified."
+
+
+def _name_remark(content: Data) -> str:
+    """Return the name of the finding that operators need whatever its verdict is."""
+    return "new_cluster" if "test" in content else "backup_command"
+
+
+def _list_remarks(content: Data, found: t.Iterable[ApplianceFinding]) -> list[str]:
+    seen = (finding.seen for finding in found if finding.name == _name_remark(content))
+    return [f"{text[0].upper()}{text[1:]}." for text in seen]
 
 
 def describe_gaps(content: Data) -> list[str]:
@@ -143,7 +173,8 @@ def has_timed_out(content: Data) -> bool:
     return any(answers.get("timed_out") for answers in content["hosts"].values())
 
 
-def _describe_finding(finding: ApplianceFinding) -> str:
+def describe_finding(finding: ApplianceFinding) -> str:
+    """Return a sentence with the assumption, its verdict and the observation."""
     name = appliance.format_appliance_keys(finding.name) if finding.name in appliance_guesses.KEYS else finding.name
     return f"The assumption about {name} {_VERDICTS[finding.verdict]}: {finding.seen}."
 

@@ -167,7 +167,9 @@ def _suggest_backup_command(answers: ApplianceAnswers) -> ApplianceFinding:
     ]
     job = min(jobs, key=lambda cron_job: "audit" in cron_job["name"].lower(), default=None)
     if job is None:
-        return ApplianceFinding("backup_command", UNKNOWN, "no CronJob looks like a backup job; ask the vendor")
+        return ApplianceFinding(
+            "backup_command", UNKNOWN, "no CronJob looks like a backup job, so ask the vendor for dsm_backup_now_argv"
+        )
     namespace = job.get("namespace", "default")
     command = shlex.join(["kubectl", "-n", namespace, "create", "job", "NAME", f"--from=cronjob/{job['name']}"])
     return ApplianceFinding("backup_command", UNKNOWN, f"a script for dsm_backup_now_argv could run {command}")

@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance, appliance_guesses
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.appliance import (
     appliance_answers,
     appliance_report,
@@ -193,3 +194,24 @@ def test_a_file_of_a_user_is_named_and_not_chosen(content: dict[str, Any]) -> No
     content["hosts"]["dc1-n1"].update(configs=[], configs_of_users=["/home/eve/config.yaml"])
     assert finding(content, "config_path").value is None
     assert "/home/eve/config.yaml, which was not read" in finding(content, "config_path").seen
+
+
+def test_each_wrong_or_unverified_assumption_has_one_line_and_a_correct_one_has_none(content: dict[str, Any]) -> None:
+    found = appliance_report.list_findings(content)
+    _verdict, *lines = appliance_report.format_findings_summary(content, found)
+    lines += appliance_report.format_unverified_findings(content, found)
+    assert len(set(lines)) == len(lines) == sum(one.verdict != EXPECTED for one in found) < len(found)
+    assert [line for line in lines if "is correct" in line] == []
+
+
+def test_discover_warns_only_about_the_assumptions_that_its_file_does_not_correct(content: dict[str, Any]) -> None:
+    check = appliance_report.build_discovery_check(content, appliance_report.list_findings(content))
+    written = "\n".join(f"{line}  # a comment" for line in check.to_paste[1:])
+    fields = discovery_summary.describe_appliance_check(check, written)
+    assert "recovery_address" in str(fields.warning) and "api_port" not in str(fields.warning) and not fields.table
+    assert "api_port" in str(fields.note) and "dsm_backup_now_argv" not in str(fields.note)
+    unfilled = discovery_summary.describe_appliance_check(check, f"{written}\n# dsm_backup_now_argv: UNKNOWN")
+    assert "dsm_backup_now_argv" in str(unfilled.note)
+    for edited in ("", written.replace("  api_port", "  # api_port"), written.replace("8443", "84430")):
+        fields = discovery_summary.describe_appliance_check(check, edited)
+        assert "api_port" in str(fields.warning) and "  api_port: 8443" in fields.table and not fields.note
