@@ -22,6 +22,7 @@ from guide_site import (
     SECRETS,
     SIMULATION,
     VAULT_FILE,
+    VAULT_PASSWORD,
     UndiscoveredSite,
     examples,
 )
@@ -69,26 +70,42 @@ def succeeded(site: Site, found: list[list[str]]) -> Played:
     return played
 
 
-def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered: UndiscoveredSite) -> None:
+def read_job_settings() -> dict[str, str]:
+    """Return the settings that the first day adds before it schedules the jobs."""
+    step = (ROOT / "docs/first-day.md").read_text("utf-8").partition("\n## 8. ")[2]
+    (settings,) = re.findall(r"(?s)```yaml\n(.*?)```", step.replace("oor-dsm1", "dr1"))
+    return dict(yaml.safe_load(settings))
+
+
+@pytest.mark.core
+def test_the_first_day_has_at_most_ten_runs_and_mentions_the_signing_key_before_any_event() -> None:
+    playbooks = [word for words in commands("docs/first-day.md") for word in words if word.startswith("kmsops.")]
+    assert len(playbooks) <= 10 and playbooks[-1].endswith(".report_readiness")
+    assert "dsm_evidence_key" in (ROOT / "docs/first-day.md").read_text("utf-8").partition(playbooks[1])[0]
+
+
+def test_the_first_day_leads_from_host_names_to_ready(undiscovered: UndiscoveredSite) -> None:
     site, page = undiscovered, (ROOT / "docs/first-day.md").read_text("utf-8")
-    appliance, discover, account, check, *others = commands("docs/first-day.md")
+    discover, account, check, *others = commands("docs/first-day.md")
     site.remove_recovery_account()
     site.world.hosts["spare2"].openssh = "8.2p1"
     for name in {"dr1", *NODES} - {"dc2-n1"}:
         site.file(name, "/etc/dsm/config.yaml").unlink()
     (site.top / "simulated.yml").write_text(yaml.safe_dump(SIMULATION))
     site.inventory, reach = "inventory", ["-e", "@simulated.yml"]
-    assert "other members: set dsm_config_path" in succeeded(site, [appliance + reach]).summary
-    assert "marked UNKNOWN" in succeeded(site, [discover + reach]).field("Next")
+    discovered = succeeded(site, [discover + reach])
+    assert "other members: set dsm_config_path" in discovered.field("Warning")
+    assert "run configure_backup" in discovered.field("Backups") and "marked UNKNOWN" in discovered.field("Next")
 
     filled = examples(page.partition("\n## 7. ")[0])
-    assert set(filled) == {
+    assert {*filled, "dsm_api_key"} == {
         "dsm_backup",
         "dsm_open_service_steps",
         "dsm_replication_steps",
         *variables.NEEDED["a DR node"],
         *variables.NEEDED["a rehearsal"],
     }
+    filled.update(read_job_settings())
     # With the schedule that is in force, configure_backup would have nothing to do.
     filled["dsm_backup"]["cron_schedule"] = "40 * * * *"
     (site.top / "inventory/group_vars/all/site.yml").write_text(yaml.safe_dump(filled))
@@ -112,12 +129,13 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
     assert told["test_dr_node"].field("Result").startswith("Passed on dr1")
     assert told["rehearse"].field("Result").startswith("Passed on dr1")
     assert ".html" in told["rehearse"].field("Report")
-    readiness = commands("docs/daily-operation.md", "Readiness")[0]
-    assert succeeded(site, [readiness + reach]).field("Result").startswith("READY")
+    assert told["report_readiness"].field("Result").startswith("READY")
+    assert commands("docs/daily-operation.md", "Readiness") == [others[-1]]
     assert site.file("dr1", "/etc/dsm/config.yaml").stat().st_mode & 0o777 == 0o600
     for playbook in ("configure_backup", "test_dr_node", "prepare_dr_node"):
         following = shlex.join(printed(told[playbook])[-1]).replace(f" {shlex.join(reach)}", "")
         assert shlex.split(following.replace("dr1", "oor-dsm1")) in others
+    assert "ship_backups" in shlex.join(printed(told["prepare_dr_node"])[0])
 
 
 @pytest.mark.slow(reason="a rehearsal and a whole disaster; CI plays the runbook")
@@ -175,7 +193,7 @@ def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
 def test_the_pages_work_behind_a_jump_host(undiscovered: UndiscoveredSite) -> None:
     site, jump = undiscovered, "-o ProxyJump=jump.example.com"
     site.world.has_jump_host = True
-    _appliance, discover, *others = commands("docs/first-day.md")
+    discover, *others = commands("docs/first-day.md")
     site.inventory = "inventory"
     discovered = succeeded(site, [[*discover, f"--ssh-common-args={jump}", "-e", json.dumps(SIMULATION)]])
     assert "dsm_api_host" in discovered.summary
@@ -217,16 +235,33 @@ def test_the_runbook_ends_a_false_alarm(recovered: Site) -> None:
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_the_jobs_of_the_first_day_run_with_its_settings(prepared: Site) -> None:
-    last_step = (ROOT / "docs/first-day.md").read_text("utf-8").partition("\n## 8. ")[2]
-    (settings,) = re.findall(r"(?s)```yaml\n(.*?)```", last_step.replace("oor-dsm1", "dr1"))
-    prepared.variables.update(yaml.safe_load(settings))
-    prepared.deliver_scheduled("scheduled")
-    # The page asks for a rehearsal of a scheduled backup first. Until then, readiness is at risk.
-    ship = ["ansible-playbook", "-i", "inventory", "kmsops.fortanix_dsm.ship_backups"]
-    succeeded(prepared, [ship, *commands("docs/daily-operation.md", "Rehearsals"), commands("docs/first-day.md")[-1]])
+    prepared.variables.update(read_job_settings())
+    *_earlier, ship, rehearse, schedule, _readiness = commands("docs/first-day.md")
+    succeeded(prepared, [ship, rehearse, schedule])
     jobs = re.findall(r"/run (\S+)", (prepared.top / "cron/crontab").read_text())
     assert len(jobs) == 6
     succeeded(prepared, [["ansible-playbook", "-i", "inventory", job] for job in jobs])
+
+
+@pytest.mark.slow(reason="two more readiness reports")
+def test_the_loop_prints_one_verdict_for_each_cluster(prepared: Site) -> None:
+    (loop,) = re.findall(
+        r"(?ms)^for cluster.*?^done$", (ROOT / "docs/options/existing-inventory.md").read_text("utf-8")
+    )
+    prepared.prepare()
+    home = prepared.top / "operator"
+    (home / "dsm/broken").mkdir(parents=True)
+    (home / "dsm/broken/ansible.cfg").write_text("not a configuration")
+    (home / "dsm/prod").symlink_to(prepared.top)
+    if prepared.inventory != "inventory":
+        (prepared.top / "inventory").symlink_to(prepared.inventory)
+    (home / ".vault-password").write_text(VAULT_PASSWORD)
+    program = shlex.join([sys.executable, str(ROOT / "simulator/site_playbook.py")])
+    environment = {**prepared.environment(), "HOME": str(home)}
+    script = f'ansible-playbook() {{ {program} "$@"; }}\n{loop}'
+    done = subprocess.run(["bash", "-c", script], env=environment, input="", capture_output=True, text=True, check=True)
+    broken, prod = done.stdout.splitlines()
+    assert re.match("broken (No verdict|Result: +REFUSED)", broken) and re.match("prod Result: +AT RISK", prod)
 
 
 @pytest.mark.core

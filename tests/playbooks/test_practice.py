@@ -148,7 +148,8 @@ def test_the_scheduled_jobs_of_the_first_day_run(fresh: Shell) -> None:
     last_step = (ROOT / "docs/first-day.md").read_text("utf-8").partition("\n## 8. ")[2]
     fresh.write("inventory/group_vars/all/zz.yml", re.findall(r"(?s)```yaml\n(.*?)```", last_step)[0])
     fresh.type(f"site wait 1h\n{PLAYBOOK}ship_backups\n{PLAYBOOK}rehearse")
-    fresh.type(read_commands("first-day.md")[-1])
+    *_earlier, schedule, _readiness = read_commands("first-day.md")
+    fresh.type(schedule)
     jobs = re.findall(r"(?m)^[\d *]+ (/bin/sh .*)$", fresh.type("crontab -l"))
     assert len(jobs) == 6
     fresh.type("\n".join(jobs))

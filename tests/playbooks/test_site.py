@@ -29,6 +29,8 @@ from site_playbook import watch
 
 #: What the guide names besides: variables of some sites, those that discover writes, and a group
 OPTIONAL = {
+    "dsm_api_key",
+    "dsm_evidence_key",
     "dsm_heartbeat_url",
     "dsm_datacenter",
     "dsm_isolation_allow",

@@ -63,8 +63,9 @@ def write_page() -> str:
     table = read_table()
     lines = [_HEAD.format(licence="SPDX-License-Identifier"), "| Subject | Playbooks |", "|---|---|"]
     for heading, entries in table["sections"].items():
-        links = ", ".join(f"[`{name}`](#{name})" for name in entries)
-        lines.append(f"| {heading} | {links} |")
+        if heading not in table["not_in_index"]:
+            links = ", ".join(f"[`{name}`](#{name})" for name in entries)
+            lines.append(f"| {heading} | {links} |")
     lines.append(_COMMON.format(variables=_link_variables(table["common_variables"])).rstrip())
     for heading, entries in table["sections"].items():
         lines += ["", f"## {heading}"]

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 
-from playbook_table import HEADING_OF, ROOT, expand_headings, read_table
+from playbook_table import HEADING_OF, ROOT, expand_headings, read_table, write_page
 
 TABLE = read_table()
 ENTRIES = [entry for section in TABLE["sections"].values() for entry in section.items()]
@@ -42,3 +42,9 @@ def test_an_entry_lists_the_variables_that_are_defaults_of_its_role() -> None:
     for role, playbooks in rows:
         listed = set().union(*(LISTED[name] for name in re.findall(r"\w+", playbooks)))
         assert sorted(find_settings(f"roles/{role}/defaults/main.yml") - listed) == [], playbooks
+
+
+def test_the_index_omits_the_playbooks_that_operators_do_not_start() -> None:
+    indexed = set(re.findall(r"\(#(\w+)\)", write_page().partition("\n## ")[0]))
+    omitted = {"check_inventory", "check_templates", "follow_store", "observe", "pull_backups", "report_failover"}
+    assert set(LISTED) - indexed == omitted

@@ -21,11 +21,12 @@ from .._common.pasteable_commands import format_pasteable_command
 from .._common.summary_fields import Entry, SummaryFields, list_commands
 from .run_notes import RunNotes
 
-#: The step after a first-day playbook that has changed something
+#: The steps after a first-day playbook that has changed something
 _AFTER_PLAYBOOK = {
-    "test_dr_node": Way("prepare the DR node, if you have not done so yet", build_prepare_command()),
-    "prepare_dr_node": Way(
-        "rehearse with this backup now, and again after the first scheduled backup", build_rehearse_command()
+    "test_dr_node": (Way("prepare the DR node, if you have not done so yet", build_prepare_command()),),
+    "prepare_dr_node": (
+        Way("take a backup now that the node has left", build_command("ship_backups", dsm_backup_now="true")),
+        Way("rehearse with that backup", build_rehearse_command()),
     ),
 }
 _RERUN_AFTER_FIX = Way("fix the error, then rerun. The run will resume where it stopped", build_rerun())
@@ -72,7 +73,7 @@ def add_step_after_role(run: RunNotes, fields: SummaryFields) -> SummaryFields:
     if run.check and fields.plan:
         return fields._replace(next=["To carry out the plan, rerun without check mode."])
     has_prepared = run.playbook == "dr_node" and bool(run.changes)
-    return fields._replace(next=[_AFTER_PLAYBOOK["prepare_dr_node"] if has_prepared else _CHECK_STATUS])
+    return fields._replace(next=_AFTER_PLAYBOOK["prepare_dr_node"] if has_prepared else [_CHECK_STATUS])
 
 
 def choose_step_after_interruption(run: RunNotes) -> Entry:
@@ -94,7 +95,7 @@ def _list_steps_after_success(run: RunNotes) -> t.Sequence[Entry]:
     following = next((planned.following for _host, planned in reversed(run.plans) if planned.following), ())
     has_changed = bool(run.changes) and not run.check
     if has_changed and not following and run.playbook in _AFTER_PLAYBOOK:
-        return [_AFTER_PLAYBOOK[run.playbook]]
+        return _AFTER_PLAYBOOK[run.playbook]
     return following
 
 

@@ -23,8 +23,20 @@ common_variables:
   - dsm_accept
   - dsm_run_id
 
+# Operators do not start these sections' playbooks, so the index omits them.
+not_in_index: ['Run by timers, AWX and other playbooks']
+
 sections:
   Set up:
+    discover:
+      does: >-
+        Reads a cluster's configuration, checks the appliances and writes an inventory. After a failover or a move, it
+        updates the inventory's host groups. See [First day](../first-day.md).
+      changes:
+        control host: >-
+          Writes the inventory and the SSH host keys, preserving your edits. For a new inventory, it also writes
+          `appliance-answers.json`, and `ansible.cfg` unless one is already in use.
+      variables: [dsm_discover_directory, dsm_discover_output, dsm_discover_replace, dsm_report_directory, dsm_backup_exclude]
     check_appliance:
       does: >-
         Compares your appliances with the collection's assumptions, and prints the settings that differ. It does not
@@ -32,15 +44,6 @@ sections:
       changes:
         control host: Writes `appliance-answers.json`.
       variables: [dsm_report_directory, dsm_backup_exclude]
-    discover:
-      does: >-
-        Reads a cluster's configuration from one of its members and writes an inventory. After a failover or a move, it
-        updates the inventory's host groups. See [First day](../first-day.md).
-      changes:
-        control host: >-
-          Writes the inventory and the SSH host keys, preserving your edits. For a new inventory, it also writes
-          `ansible.cfg` unless one is already in use.
-      variables: [dsm_discover_directory, dsm_discover_output, dsm_discover_replace]
     create_recovery_account:
       does: >-
         Creates the account to which a restored cluster delivers its backups, and tests it by delivering a file. See
@@ -57,13 +60,6 @@ sections:
         destination of `dsm_recovery_backup`: Writes and removes a test file.
       variables:
         [Required, dsm_backup_source, dsm_bucket_credentials, dsm_backup_exclude, dsm_object_counts]
-    check_templates:
-      does: >-
-        Checks the commands that you have set in the inventory, without running them.
-      changes: {}
-      variables:
-        [dsm_apply_config_argv, dsm_backup_now_argv, dsm_restore_steps, dsm_isolate_argv, dsm_unisolate_argv,
-         dsm_isolate_host, dsm_open_service_steps]
     configure_backup:
       does: >-
         Sets DSM's backup schedule and destination, after comparing `config.yaml` on all nodes and testing any new login. See
@@ -426,6 +422,13 @@ sections:
         It fails unless clients have been redirected and an operator has approved the cluster.
       changes: {}
       variables: [dsm_accepted_by, dsm_attested_by]
+    check_templates:
+      does: >-
+        Checks the commands that you have set in the inventory, without running them.
+      changes: {}
+      variables:
+        [dsm_apply_config_argv, dsm_backup_now_argv, dsm_restore_steps, dsm_isolate_argv, dsm_unisolate_argv,
+         dsm_isolate_host, dsm_open_service_steps]
     check_inventory:
       does: >-
         Fails if the inventory is incomplete or lists a production node as a DR node. Most playbooks run it first.

@@ -275,7 +275,7 @@ Other refusals and errors:
   SECRETS_EXPOSED: >-
     Store the secrets in [the vault](../options/without-sgx.md), run a rehearsal, and then delete the file.
   SELECTION_AMBIGUOUS: >-
-    Give the variable a single value, or [choose the cluster](../options/existing-inventory.md#several-clusters).
+    Give the variable a single value, or [choose the cluster](../options/existing-inventory.md#several-clusters-in-one-inventory).
   SOURCE_HASH: Rerun the command. If it fails again, the delivered backup is damaged, and you must take a new backup.
   SSH_UNREACHABLE: >-
     Check the host name, route and firewall. If the delivery host has been lost in a disaster, continue with
