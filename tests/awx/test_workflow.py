@@ -149,8 +149,6 @@ def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: G
 
 def test_starting_over_wipes_once_although_every_job_gets_the_answer(recovered: Site) -> None:
     survey = {"dsm_accepted_by": "Ada", "dsm_start_over": "true", "dsm_attested_by": "Bob"}
-    # If the store ran the commands, it would reach the isolated node, and the wipe would need WAS_OPENED as well.
-    survey["dsm_control_host"] = "dr2"
     launch = Launch(recovered, survey, APPROVED, APPROVED, killed=(*BEFORE_THE_PLAN, "expand"))
     assert [step for step, played in launch.played.items() if played.ran("restore")] == ["restore"]
     assert launch.played["restore"].ran("cluster_reset") and not launch.played["redirect clients"].ran("cluster_reset")

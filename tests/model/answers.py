@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from model.world import (
     ADDRESS,
+    ADMITTED,
     BALANCER,
     NEIGHBOUR,
     NO_BALANCER,
@@ -116,9 +117,8 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     if tried.copies:
         production = observation(world, store, tried._replace(copies=False)).site.production().cluster
         reports["cluster_copies"] = {"": cluster_copies(world, tried.copies_of or production)}
-    return Observation(
-        hosts, reports, build_observed_site(hosts, reports, store, world.unset, times, (), tried.this_run)
-    )
+    site = build_observed_site(hosts, reports, store, world.unset, times, (), tried.this_run)
+    return Observation(hosts, reports, site._replace(isolation_admits_store=ADMITTED in world.traits))
 
 
 def reaches(world: World, asker: str, name: str) -> bool:
@@ -268,8 +268,8 @@ def _probe_production(world: World, name: str) -> Result:
 
 
 def _heard(world: World, asker: str, name: str) -> Replies:
-    """The isolation of a host has an exception for the controller."""
-    is_isolated = world.hosts[name].isolated and NEIGHBOUR not in world.traits
+    """The isolation of a host has an exception for the controller, and for the host that sends requests to DSM."""
+    is_isolated = world.hosts[name].isolated and world.traits.isdisjoint({NEIGHBOUR, ADMITTED})
     blocked = asker == "store" and (WALLED in world.traits or is_isolated)
     return _replies(world, name) if reaches(world, asker, name) and not blocked else TIMEOUT
 

@@ -9,6 +9,7 @@ from typing import Any
 
 from model.log import Log
 from model.world import (
+    ADMITTED,
     BALANCER,
     DAY,
     FAILS,
@@ -358,7 +359,7 @@ def _habit_of_dsm(**changes: Any) -> Event:
 
 #: How the sites of customers differ from the first day on
 TRAITS: dict[str, Event] = {
-    name: _trait(name) for name in (BALANCER, SELF_SIGNED, SLOW, WALLED, NEIGHBOUR, WORDLESS, STRICT)
+    name: _trait(name) for name in (BALANCER, SELF_SIGNED, SLOW, WALLED, NEIGHBOUR, ADMITTED, WORDLESS, STRICT)
 }
 ALL = {name: name for name in (*PRODUCTION, *STANDBY)}
 EVENTS: dict[str, Event] = {

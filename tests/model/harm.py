@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from model.evidence import is_only_target_unseen
-from model.world import BALANCER, NO_BALANCER, WALLED, Host, Store, World
+from model.world import ADMITTED, BALANCER, NO_BALANCER, WALLED, Host, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, OLDER_DATA
@@ -83,7 +83,7 @@ def _shows_lost_isolation(host: Host, world: World, store: Store) -> bool:
     newest = max(world.clusters, key=lambda name: world.clusters[name].generation)
     reaches_production = newest != host.cluster and bool(world.living(newest) & set(world.inventory.values()))
     # An isolation may let the store through. Only a recovery, which an operator wipes, is doubted for that alone.
-    shows_to_the_store = store.up and WALLED not in world.traits and here.purpose != REHEARSAL
+    shows_to_the_store = store.up and world.traits.isdisjoint({WALLED, ADMITTED}) and here.purpose != REHEARSAL
     return reaches_production or shows_to_the_store
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from model.answers import Tried, observation
-from model.world import World
+from model.world import ADMITTED, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
@@ -34,7 +34,7 @@ def observe(world: World) -> PlannerInput:
     return PlannerInput(**dict.fromkeys(PlannerInput._fields, ()))._replace(
         hosts=hosts,
         reports=reports,
-        given=RunSettings(store="store"),
+        given=RunSettings(store="store", store_sends_requests=ADMITTED in world.traits),
         inventory=InventoryFacts(**world.listed._asdict(), stores={"store": world.store_site}),
         times=TimeSettings(world.rotated_at, world.time, target_data_loss=world.target_data_loss),
         this_run=NO_RUN,

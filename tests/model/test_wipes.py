@@ -12,7 +12,7 @@ from model.follower import End, follow
 from model.manual import Operator
 from model.story import Command, run, tell
 from model.test_known import Known, instead, without, wrong, wrong_before
-from model.world import BALANCER, NEIGHBOUR, NO_BALANCER, RESTORE_FAILS, SLOW, WALLED, World, beginning
+from model.world import ADMITTED, BALANCER, NEIGHBOUR, NO_BALANCER, RESTORE_FAILS, SLOW, WALLED, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import wipe_rules
 
@@ -71,6 +71,12 @@ KNOWN = [
         NEVER_PROBED,
         "refused WAS_OPENED:c2",
     ),
+    Known(
+        "starting over trusts the note on a host that the store can always reach",
+        f"{ADMITTED}; {SAVED}; fail_over d1; {CAME_AND_WENT}; start_over d1",
+        NEVER_PROBED,
+        "refused WAS_OPENED:c2",
+    ),
 ]
 
 
@@ -94,7 +100,20 @@ def test_each_answer_lets_the_run_finish(line: str) -> None:
     assert wrong(Known("", line, [], "done")) == []
 
 
-@pytest.mark.parametrize("trait", [NEIGHBOUR, WALLED, BALANCER, SLOW])
+@pytest.mark.parametrize(
+    ("trait", "meanwhile", "result"),
+    [
+        (ADMITTED, "hours pass", "done"),
+        (ADMITTED, "clients led to d1", "refused"),
+        (NEIGHBOUR, "hours pass", "refused"),
+    ],
+)
+def test_a_store_that_is_admitted_on_purpose_is_no_sign_of_clients(trait: str, meanwhile: str, result: str) -> None:
+    outcome = run(play(f"{trait}; {SAVED}; power lost at A; fail_over d1; {meanwhile}"), Command("start_over d1"))
+    assert (outcome.result, outcome.findings) == (result, ())
+
+
+@pytest.mark.parametrize("trait", [NEIGHBOUR, ADMITTED, WALLED, BALANCER, SLOW])
 @pytest.mark.parametrize("meanwhile", ["hours pass", "d1 dies; d1 returns"])
 def test_an_isolated_rehearsal_is_cleaned_up_unattended(trait: str, meanwhile: str) -> None:
     assert wrong(Known("", f"{trait}; {INTERRUPTED}; {meanwhile}; rehearse d1", [], "done")) == []
@@ -163,6 +182,11 @@ HIDDEN = f"{BALANCER}; {SAVED}; fail_over d1; {LIFTED}; {NO_BALANCER}"
             f"{WALLED}; {SAVED}; power lost at A; fail_over d1",
             f"{WALLED}; {SAVED}; power lost at A; fail_over d1; {LIFTED}",
             id="so has a recovery that the store can never reach",
+        ),
+        pytest.param(
+            f"{ADMITTED}; {SAVED}; power lost at A; fail_over d1",
+            f"{ADMITTED}; {SAVED}; power lost at A; fail_over d1; {LIFTED}",
+            id="or that it can always reach",
         ),
         pytest.param(MOVED, f"{MOVED}; clients led to a1", id="a load balancer is pointed back to a node that leaves"),
         pytest.param(HIDDEN, f"{HIDDEN}; clients led to d1", id="a load balancer does not respond"),

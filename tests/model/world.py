@@ -31,6 +31,7 @@ SELF_SIGNED = "new clusters have a self-signed certificate"
 SLOW = "DSM needs minutes to start"
 WALLED = "the store reaches no API"
 NEIGHBOUR = "the isolation lets the store through"
+ADMITTED = "the store sends the requests to DSM"
 WORDLESS = "the restore does not say that a master key stays closed"
 STRICT = "the target for data loss is two minutes"
 #: What goes wrong each time that a run tries it, until people repair it

@@ -131,6 +131,7 @@ def _observe_site(seen: PlannerInput) -> Site:
         seen.hosts, seen.reports, seen.given.store, seen.unset, seen.times, seen.given.production, seen.this_run
     )
     return site._replace(
+        isolation_admits_store=seen.given.store_sends_requests,
         second_store=seen.second_store,
         other_store_group=_name_other_store_group(seen),
         unread=seen.unread,

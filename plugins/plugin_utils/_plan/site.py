@@ -334,7 +334,8 @@ class Site(FrozenRecord):
     is_balanced: bool = False  # only a load balancer knows which of these nodes clients reach
     api_responds: frozenset[str] = NONE  # nodes whose API responds to the controller or to the store
     api_writes: frozenset[str] = NONE  # responding nodes whose API reports that writes work
-    reached_by_store: frozenset[str] = NONE  # responding nodes that the store reaches, which isolation would prevent
+    reached_by_store: frozenset[str] = NONE  # responding nodes that the store reaches
+    isolation_admits_store: bool = False  # the store sends the requests to DSM, so it must reach isolated nodes
     took_canary: frozenset[str] = NONE  # nodes on which production's app has written a value in this run
     seen_isolated: frozenset[str] = NONE  # their own firewall is intact, or only the store cannot reach them
     cut_off_from_production: frozenset[str] = NONE  # nodes that failed to reach production's responding API
@@ -381,6 +382,11 @@ class Site(FrozenRecord):
     def literal_target(self) -> float:
         """The RPO target as the client gate interprets it."""
         return 0 if self.allows_no_loss else self.target_data_loss
+
+    @property
+    def reached_despite_isolation(self) -> frozenset[str]:
+        """The nodes whose API responds to a host that their isolation would block, and therefore perhaps to clients."""
+        return NONE if self.isolation_admits_store else self.reached_by_store
 
     # -- the store ----------------------------------------------------------------------------------------------------
     @property

@@ -35,6 +35,7 @@ class RunSettings(t.NamedTuple):
     """Settings from the operator and the inventory that tasks need but the planner does not."""
 
     store: str = ""  # the store's host
+    store_sends_requests: bool = False  # the store is dsm_api_host, which the isolation admits
     attested_by: str = ""
     accepted_by: str = ""
     fence_attested: Result = {}

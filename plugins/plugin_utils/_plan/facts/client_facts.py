@@ -58,7 +58,7 @@ def explain_client_reach(cluster: Cluster, site: Site) -> str:
     if sign := find_sign_of_lifted_isolation(cluster, site):
         return sign
     for host in site.hosts_with(cluster.name):
-        if site.nodes[host].name in site.reached_by_store:
+        if site.nodes[host].name in site.reached_despite_isolation:
             return f"the backup store can reach the API on {host}"
     if use is ClientUse.NO or cluster.members <= site.seen_isolated:
         return ""

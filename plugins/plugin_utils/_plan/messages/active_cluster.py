@@ -136,7 +136,7 @@ def _describe_unseen_service(checks: t.Sequence[ReportedEndpoint]) -> str:
 def _may_still_be_isolated(cluster: Cluster, site: Site) -> bool:
     """Return whether only the controller can reach a new restored cluster. Isolation always admits the controller."""
     is_unfinished = bool(cluster.purpose) and not cluster.makes_backups
-    is_closed_to_store = site.store is not None and site.reached_by_store.isdisjoint(cluster.up)
+    is_closed_to_store = site.store is not None and site.reached_despite_isolation.isdisjoint(cluster.up)
     return is_unfinished and is_closed_to_store and cluster.up <= site.api_responds
 
 

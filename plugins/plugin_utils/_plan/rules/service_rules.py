@@ -245,7 +245,7 @@ def _gets_clients(goal: Goal, cluster: Cluster, site: Site) -> bool:
     if not cluster.purpose or serves_clients(cluster, site):
         return False
     nodes = [site.nodes[host] for host in site.hosts_with(cluster.name)]
-    is_cut_off = all(node.is_cut_off and node.name not in site.reached_by_store for node in nodes)
+    is_cut_off = all(node.is_cut_off and node.name not in site.reached_despite_isolation for node in nodes)
     return goal.kind == "open" or is_cut_off
 
 
@@ -299,7 +299,7 @@ def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     if goal.kind != "open" or not cluster or serves_clients(cluster, site):
         return
     for host, other in _list_other_running_recoveries(cluster, site):
-        is_seen_isolated = site.nodes[host].name in site.seen_isolated - site.reached_by_store
+        is_seen_isolated = site.nodes[host].name in site.seen_isolated - site.reached_despite_isolation
         if other.was_opened or not is_seen_isolated:
             why = f"{host} has another restored cluster, which clients may have written to"
             yield Refusal("NEWER_RECOVERY", host, why, remedies.open_service(host), OLDER_DATA, seen=(other.name,))

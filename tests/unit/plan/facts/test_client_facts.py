@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from plan_sites import cases, names, production, recovery, site
+from plan_sites import cases, names, production, recovery, site, with_host
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.client_facts import (
     ClientUse,
@@ -16,6 +16,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.cl
 )
 
 UNSEEN = "cannot confirm that it is still isolated, or where the service name points"
+ADMITTED = {"reached_by_store": names("d1"), "isolation_admits_store": True}
 
 
 def isolated(*clusters, **fields):
@@ -67,6 +68,17 @@ def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
         "the note is outdated": (
             isolated(service="p1", reached_by_store=names("d1")),
             "the backup store can reach the API on d1",
+        ),
+        "the isolation admits the store": (isolated(service="p1", **ADMITTED), ""),
+        "which confirms nothing": (isolated(**ADMITTED), UNSEEN),
+        "and hides no redirection": (isolated(service="d1", **ADMITTED), "the service name points to it"),
+        "nor missing firewall rules": (
+            with_host(isolated(service="p1", **ADMITTED), "d1", firewall="broken"),
+            "cannot confirm that d1 is isolated",
+        ),
+        "nor a connection to production": (
+            with_host(isolated(service="p1", **ADMITTED), "d1", reaches_production=True),
+            "d1 is no longer isolated from production",
         ),
     },
 )
