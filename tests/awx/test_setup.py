@@ -328,6 +328,19 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
 
 
 @pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
+def test_a_server_without_the_old_role_api_only_causes_a_warning(
+    applied: Awx, place: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    if not applied.simulated:
+        pytest.skip("it changes the server")
+    roles = applied.objects("organizations")[applied.prefix]["summary_fields"]["object_roles"]
+    monkeypatch.delitem(applied.simulated.objects["roles"], roles["execute_role"]["id"])
+    done = run(place, applied)
+    assert done.returncode == 0, done.stdout
+    assert "Cannot read who has the Execute role" in " ".join(done.stdout.split())
+
+
+@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 @pytest.mark.parametrize(
     ("fault", "told"),
     [

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from ansible.errors import AnsibleError
+
 from ....module_utils._base.problems import Problem
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
@@ -23,13 +25,22 @@ class RoleOptions:
 
 
 def check_organization_roles(task: JobTask, options: RoleOptions) -> JobResult:
-    held = list_role_holders(task, {role: number for role, number in options.roles.items() if role == "execute"})
+    """The setup is already complete, so a server that has dropped this part of its API only causes a warning."""
+    try:
+        held = list_role_holders(task, {role: number for role, number in options.roles.items() if role == "execute"})
+    except AnsibleError:
+        return _warn(
+            "Cannot read who has the Execute role for the whole organization, which bypasses the approvals.",
+            "check the organization's roles in the web interface (docs/options/awx.md)",
+        )
     if not held:
         return JobResult()
-    warning = Problem(
-        "",
+    return _warn(
         f"With the Execute role for the whole organization, {', '.join(held[0].names)} can restore, redirect clients "
         "and wipe nodes without an approval.",
         "unless you intend that, grant this role on the workflows instead (docs/options/awx.md)",
     )
-    return JobResult(messages=[TaskMessage(SummaryFields(warning=[warning]))])
+
+
+def _warn(message: str, fix: str) -> JobResult:
+    return JobResult(messages=[TaskMessage(SummaryFields(warning=[Problem("", message, fix)]))])
