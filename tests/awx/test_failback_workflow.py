@@ -124,6 +124,7 @@ def test_an_expired_confirmation_wipes_one_node_only_if_clients_are_seen_at_home
         assert launch.failed == [CONFIRM, "approve the removal", "report: approve the removal"]
     wiped = [host for host in ("dr1", "spare1", "spare2") if not away.cluster_on(host)]
     assert (count_members(away), len(wiped)) == ((6, 0) if has_balancer else (5, 1))
+    assert [host for host in ("dr1", "spare1", "spare2") if f"wiped {host}" in attempt.field("Result")] == wiped
     assert launch.read_next_survey().items() >= SURVEY.items()
 
 

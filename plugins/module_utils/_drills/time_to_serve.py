@@ -17,6 +17,9 @@ from .._base.parsers.json_documents import format_utc_time, parse_utc_time
 Drill = t.Mapping[str, t.Any]
 Data = t.Dict[str, t.Any]
 
+#: The outage began earlier, so readers must not take these times for its length.
+_START = "counted from the start of the restore"
+
 
 class RunTime(t.TypedDict):
     """The ``drill`` module's ``run`` option: the number of seconds that a run has taken so far."""
@@ -95,8 +98,8 @@ def _describe_time_to_serve(times: Drill) -> str:
     shares += f", the playbook {format_seconds(times['own'])}"
     if not times["complete"]:
         return (
-            f"Clients were served after at most {format_seconds(times['elapsed'])}, including any wait for approvals "
-            f"and client redirection. The recorded runs took {took} ({shares})."
+            f"Clients were served after at most {format_seconds(times['elapsed'])}, {_START} and "
+            f"including any wait for approvals and client redirection. The recorded runs took {took} ({shares})."
         )
     pause = f", plus {format_seconds(times['between_runs'])} between runs" if times["between_runs"] else ""
-    return f"Clients were served after {took} ({shares}){pause}."
+    return f"Clients were served after {took} ({shares}){pause}, {_START}."

@@ -67,7 +67,7 @@ def build_plan_result(params: Result, seen: PlannerInput, settings: StepSettings
         planned = planned._replace(notes=(*planned.notes, *seen.recovery_backup_notes))
     choice_warnings = []
     if goal.traits.is_failover:
-        choice_warnings = inventory_choices.warn_of_inventory_choices(seen.inventory.choices)
+        choice_warnings = inventory_choices.warn_of_inventory_choices(seen.inventory.choices, planned.refusals)
         planned = planned._replace(notes=(*choice_warnings, *planned.notes))
     if goal.traits.restores:
         planned = planned._replace(notes=(*planned.notes, *seen.setting_notes))

@@ -48,14 +48,15 @@ def record() -> Record:
 def test_one_run_counts_once(record: Record) -> None:
     served = served_by(record, RunTime(id="first", seconds=130, vendor=60, site=12), after=130)["served"]
     assert served["sentence"] == (
-        "Clients were served after 2 min 10 s (DSM 1 min, your commands 12 s, the playbook 58 s)."
+        "Clients were served after 2 min 10 s (DSM 1 min, your commands 12 s, the playbook 58 s), "
+        "counted from the start of the restore."
     )
 
 
 def test_the_time_between_two_runs_is_nobodys(record: Record) -> None:
     served = served_by(record, RunTime(id="second", seconds=30, vendor=0, site=10), after=3730)["served"]
     assert [served[name] for name in ("seconds", "vendor", "site", "own", "between_runs")] == [130, 60, 12, 58, 3600]
-    assert served["sentence"].endswith(", plus 1 h between runs.")
+    assert served["sentence"].endswith(", plus 1 h between runs, counted from the start of the restore.")
 
 
 def test_what_was_released_keeps_its_values(record: Record) -> None:
@@ -71,7 +72,9 @@ def test_a_later_run_changes_nothing(record: Record) -> None:
 
 def test_a_manual_redirection_gives_an_upper_bound_that_includes_the_wait(record: Record) -> None:
     found = time_to_serve.record_clients_served(record, BEGAN + 400, is_complete=False)
-    assert found["served"]["sentence"].startswith("Clients were served after at most 6 min 40 s")
+    assert found["served"]["sentence"].startswith(
+        "Clients were served after at most 6 min 40 s, counted from the start"
+    )
     assert (found["served"]["seconds"], found["served"]["complete"]) == (100, False)
     assert "At least 1 min 40 s, and at most 6 min 40 s" in page.render_report_page(found)
 

@@ -27,7 +27,7 @@ class InventoryChoice(t.NamedTuple):
 
     @property
     def remedy(self) -> str:
-        return f"Remove {self.name} from the inventory, and pass it with -e when you need it"
+        return f"Remove {self.name} from the inventory, and pass it as an extra variable when you need it"
 
     def as_reason(self) -> Problem:
         if self.name == BACKUP:
@@ -53,9 +53,15 @@ class RemovedOption(t.NamedTuple):
         return Problem("OPTION_REMOVED", message, remedy)
 
 
-def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice]) -> list[str]:
-    """Return the warnings for a failover."""
-    warnings = [f"The inventory sets {one.name}, which this run ignores. {one.remedy}." for one in choices]
+def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice], refusals: t.Iterable[Problem]) -> list[str]:
+    """Return the warnings for a failover. A line that has caused one of its refusals is not described as ignored."""
+    stopping = {refusal.subject for refusal in refusals if refusal.code == CODE}
+    warnings = [
+        f"{one.remedy}."
+        if one.name in stopping
+        else f"The inventory sets {one.name}, which this run ignores. {one.remedy}."
+        for one in choices
+    ]
     return list(dict.fromkeys(warnings))
 
 

@@ -17,6 +17,7 @@ from ..facts.site_facts import holds_foreign_last_backup
 from ..plan_types import Goal, Plan, join_names
 from ..planner import predict_site
 from ..site import Site
+from ..steps.host_steps import RESET
 from ..steps.member_steps import JOIN, KEEP_MEMBER
 from ..steps.service_steps import REDIRECT
 
@@ -126,6 +127,8 @@ def _build_move_result(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
     result = f"Stage 1 of 3 is complete: {joined} joined production. This run has not redirected clients."
     if has_redirected:
         result = f"Stage 2 of 3 is complete: clients are directed to {joined}. The move can still be undone."
+    if wiped := [step.host for step in goal.done if step.kind is RESET and step.host not in goal.hosts]:
+        result += f" This run wiped {format_hosts(sorted(set(wiped)))}, which left production."
     fields = SummaryFields(result=[result])
     if site.move:
         return fields

@@ -6,9 +6,16 @@ from __future__ import annotations
 
 from plan_sites import backup, cases, list_reruns, recovery, site
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.inventory_choices import (
+    InventoryChoice,
+    warn_of_inventory_choices,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice, Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.choice_rules import check_choices
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.choice_rules import (
+    check_choices,
+    command_chooses_the_backup,
+)
 
 OLD = "00000001-20260101T000000Z"
 
@@ -57,3 +64,12 @@ def test_an_approver_in_the_inventory_stops_only_a_run_that_would_approve_a_clus
         (refusal,) = check_choices(goal, unapproved)
         assert refusal.code == "CHOICE_IN_INVENTORY" and list_reruns(refusal) == [{"dsm_accepted_by": "YOUR-NAME"}]
         assert check_choices(goal._replace(kind="fail_over"), unapproved) == []
+
+
+def test_a_line_that_stops_the_run_is_not_called_ignored() -> None:
+    choices = [InventoryChoice("dsm_backup_id", OLD), InventoryChoice("dsm_start_over", "true")]
+    refusals = command_chooses_the_backup(Goal("open", "d1", ignored_backup=OLD), site(empty="d1"))
+    stopping, ignored = warn_of_inventory_choices(choices, refusals)
+    assert stopping.startswith("Remove dsm_backup_id from the inventory") and "ignores" not in stopping
+    assert "dsm_start_over, which this run ignores" in ignored
+    assert "-e" not in (stopping + ignored).split(), "AWX has no such option"
