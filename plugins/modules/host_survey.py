@@ -99,6 +99,10 @@ watched:
   returned: success
   type: list
   elements: str
+undelivered:
+  description: The number of reports that the quorum watcher has failed to deliver.
+  returned: success
+  type: int
 """
 
 from ..module_utils._base import module

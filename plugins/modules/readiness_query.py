@@ -28,11 +28,10 @@ RETURN = r"""
     description: The queried host.
     returned: success
     type: str
-  watched:
-    description: The nodes that the host's quorum watcher queries.
+  watcher:
+    description: The C(nodes) that the host's quorum watcher queries, and the number of its C(undelivered) reports.
     returned: success
-    type: list
-    elements: str
+    type: dict
   python_failure:
     description: Why the store's Python environment does not work, if it does not.
     returned: success

@@ -137,7 +137,7 @@ options:
     default: false
     version_added: 0.6.0
   watchers:
-    description: Private. The nodes that each quorum watcher monitors.
+    description: Private. The state of each quorum watcher.
     type: dict
     default: {}
   second_stores:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import time
 from typing import Any
 
 import pytest
@@ -44,10 +45,23 @@ def test_a_node_that_was_prepared_can_take_over_until_production_is_upgraded(jus
 def test_without_production_and_without_the_node_the_event_log_tells(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.hosts["dr1"].alive = False
-    played, found = report(prepared)
+    disaster_at = time.strftime("%FT%TZ", time.gmtime(prepared.world.now() - 60))
+    played, found = report(prepared, dsm_disaster_at=disaster_at)
     assert played.code != 0 and found["verdict"] == "not_ready", played.output
+    assert found["disaster_at"] == disaster_at and "up to the disaster" in played.field("Data loss")
     assert (states(found)["PRODUCTION"], states(found)["NODE_SILENT"]) == ("at_risk", "bad")
     assert found["recovery"]["node"] == "dr1" and found["nodes"][0]["alive"] is None
+
+
+def test_a_watcher_with_undelivered_reports_is_a_risk(prepared: Site) -> None:
+    memory = prepared.top / "memory.json"
+    memory.write_text(json.dumps({"undelivered": [{"kind": "heartbeat"}]}))
+    config = prepared.file("store1", "/opt/kmsops/quorum-watch/config.json")
+    config.parent.mkdir(parents=True, exist_ok=True)
+    config.write_text(json.dumps({"endpoints": [{"name": "n1"}], "memory": str(memory), "notify_argv": ["canary-key"]}))
+    played, found = report(prepared)
+    assert states(found)["WATCHER_FAILED"] == "at_risk", played.output
+    assert "journalctl -u kmsops-quorum-watch" in played.summary and "canary-key" not in played.output
 
 
 def test_a_second_store_counts_once_it_has_a_recent_backup(just_prepared: Site) -> None:

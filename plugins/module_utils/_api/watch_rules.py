@@ -171,6 +171,22 @@ def check_report_kinds(kinds: t.Iterable[t.Any]) -> list[Problem]:
     ]
 
 
+def check_failover_launch(argv: t.Sequence[t.Any], kinds: t.Collection[str]) -> list[Problem]:
+    """Return a reason if a test or a heartbeat would launch the failover workflow through a copy of ``awx/launch``."""
+    words = [str(word) for word in argv]
+    runs_launch = any(word.endswith("launch") for word in words)
+    answers_the_survey = any("dsm_accepted_by" in word for word in words)
+    sends_routine_reports = any(is_event_wanted({"kind": kind}, kinds) for kind in ("test", "heartbeat"))
+    if not (runs_launch and answers_the_survey and sends_routine_reports) or "--watcher" in words:
+        return []
+    return Problems.of(
+        "BAD_NOTIFY_ON",
+        "dsm_watch_notify_argv would launch a failover for a test or a heartbeat",
+        "install the current awx/launch on the watcher's host and add --watcher to its arguments "
+        "(docs/options/quorum.md)",
+    )
+
+
 def is_event_wanted(event: t.Mapping[str, t.Any], kinds: t.Collection[str] | None) -> bool:
     """Whether an event should be sent to the operator's command. If ``kinds`` is empty, all events are sent."""
     return not kinds or event["kind"] in kinds or event.get("change") in kinds

@@ -24,6 +24,7 @@ from ...module_utils._store.backups.backup_time import (
 )
 from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.retention.large_expiry import ExpiryRecord
+from .._plan.client_gate import list_named_times, measure_data_age
 from .._plan.facts.backup_choice import (
     choose_best_backup,
     find_golden_only_evidence,
@@ -52,6 +53,14 @@ class SecondStore(t.NamedTuple):
     #: Why it could not be read
     failure: str = ""
     hold: ExpiryRecord = ExpiryRecord()
+
+
+class InstalledWatcher(t.NamedTuple):
+    """The state of the quorum watcher on one host."""
+
+    nodes: t.Sequence[str]
+    #: The number of reports that are queued because its notification command fails
+    undelivered: int = 0
 
 
 @dataclass(frozen=True)
@@ -96,7 +105,7 @@ class ReadinessInput:
     data_loss_target: int | None = None
     recovery_time_target: int | None = None
     recovery_kit_days: int | None = None
-    watchers: t.Mapping[str, t.Sequence[str]] = field(default_factory=dict)
+    watchers: t.Mapping[str, InstalledWatcher] = field(default_factory=dict)
     second_stores: t.Sequence[SecondStore] = ()
     second_store_group: str = ""
     python_failure: str = ""
@@ -243,7 +252,30 @@ class ReadinessInput:
         backup = self.chosen_backup
         if not backup or not backup.taken or self.future_backup_time:
             return None
-        return compute_age(backup.taken.earliest, self.now)
+        return compute_age(backup.taken.earliest, self._find_end_of_loss(backup))
+
+    @property
+    def disaster_at(self) -> float | None:
+        """The operator's disaster time, if ``data_loss`` is measured up to it."""
+        return self._find_disaster_time(self.chosen_backup) if self.chosen_backup else None
+
+    def _find_disaster_time(self, backup: Backup) -> float | None:
+        """Return the disaster time if a failover would accept it for this backup.
+
+        While production has a quorum, clients are still writing, so the loss continues to grow.
+        """
+        if not self.site or self.members:
+            return None
+        age = measure_data_age(backup, list_named_times(None, self.site), self.site)
+        return age.until if age else None
+
+    def _find_end_of_loss(self, backup: Backup) -> float:
+        """Return the time of the last write that a restore of this backup could lose."""
+        disaster_at = self._find_disaster_time(backup)
+        if disaster_at is None or not backup.taken:
+            return self.now
+        # The disaster time may be slightly earlier than the backup.
+        return max(disaster_at, backup.taken.earliest)
 
     @functools.cached_property
     def future_backup_time(self) -> str:
@@ -275,7 +307,7 @@ class ReadinessInput:
         is_golden_only = find_golden_only_evidence(site, node) is not None
         backup = _choose_golden_backup(site, node) if is_golden_only else choose_best_backup(site, node)
         skipped = tuple(list_skipped_backups(site, node, backup.number if backup else 0))
-        age = compute_age(backup.taken.earliest, self.now) if backup and backup.taken else None
+        age = compute_age(backup.taken.earliest, self._find_end_of_loss(backup)) if backup and backup.taken else None
         return DrNodeCandidate(
             host,
             node,
@@ -290,7 +322,7 @@ class ReadinessInput:
         """Return a sort key that ranks nodes by data loss, availability and backup age. Higher is better."""
         backup = t.cast(Backup, dr_node.backup)
         taken = backup.taken or BackupTime.at(0.0)
-        state = -ORDER.index(self.rate_data_loss(taken.age(self.now)))
+        state = -ORDER.index(self.rate_data_loss(taken.age(self._find_end_of_loss(backup))))
         is_free = not dr_node.refusals and not dr_node.host.state.get("wipe")
         return state, bool(dr_node.host.state), is_free, taken.latest, surely_decrypts(backup, dr_node.node)
 

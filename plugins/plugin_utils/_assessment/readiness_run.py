@@ -28,7 +28,7 @@ from .assessment import assess_site
 from .confirmed_rehearsals import list_unconfirmed_rehearsals
 from .findings import VERDICTS
 from .metrics import format_readiness_metrics
-from .readiness_input import ReadinessInput, Result, SecondStore
+from .readiness_input import InstalledWatcher, ReadinessInput, Result, SecondStore
 from .report import build_report
 from .standby_hosts import StandbyHost
 
@@ -115,7 +115,8 @@ def _add_options(known: ReadinessInput, options: Result, cluster_id: str) -> Rea
     same = ("name", "production", "silence", "missing", "attested", "rotated_at", "recovery_kit_days")
     return replace(
         known,
-        **{name: options[name] for name in (*same, "watchers", "python_failure")},
+        **{name: options[name] for name in (*same, "python_failure")},
+        watchers={host: InstalledWatcher(**watcher) for host, watcher in options["watchers"].items()},
         standby=[StandbyHost(**host) for host in options["standby"]],
         schedule=options["cron_schedule"],
         data_loss_target=options["target_data_loss"],

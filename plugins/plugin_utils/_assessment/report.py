@@ -53,6 +53,7 @@ def build_report(assessment: Assessment) -> Data:
             "not_checked": not_checked.get(backup.name, "") if backup else "",
         },
         "data_loss": compare_with_target(known.data_loss, known.data_loss_target),
+        **({} if known.disaster_at is None else {"disaster_at": format_utc_time(known.disaster_at)}),
         "recovery_time": recovery_time,
         "problems": [problem.as_dict() for problem in assessment.problems],
         "steps": [way.as_dict() for way in list_next_ways(select_problems_with_steps(assessment.problems))],

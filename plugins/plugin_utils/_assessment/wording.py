@@ -56,7 +56,8 @@ def describe_data_loss(report: Report) -> list[str]:
     if loss["seconds"] is None:
         return []
     target = _format_target(loss) or f"default target: {format_seconds(TARGET_WITHOUT_SCHEDULE)}"
-    return [f"{format_seconds(loss['seconds'])} if you failed over now ({target})"]
+    when = "up to the disaster" if report.get("disaster_at") else "if you failed over now"
+    return [f"{format_seconds(loss['seconds'])} {when} ({target})"]
 
 
 def describe_recovery_time(report: Report) -> list[str]:

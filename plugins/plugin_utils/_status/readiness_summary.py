@@ -73,7 +73,7 @@ def build_backup_outlook(found: Result, store: str) -> dict[str, t.Any]:
     if not is_outage or age is None:
         return SummaryFields(backups=[f"{backup[0].rstrip('.')}{status}."]).as_result()
 
-    # Nothing is written during an outage, and its beginning is unknown, so the backup's age is only an upper limit.
+    # Nothing is written during an outage, and its exact beginning is unknown, so the age is only an upper limit.
     is_blocked = any(fact["state"] == findings.BAD and fact["code"] != "DATA_LOSS" for fact in report["facts"])
     loss = f"That would lose at most {format_seconds(age)} of data{status if is_blocked else ''}."
     return SummaryFields(backups=[f"{backup[0]} {loss}"]).as_result()

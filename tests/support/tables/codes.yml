@@ -79,7 +79,7 @@ Playbook results:
   REDIRECT_FAILED: A client redirection step has failed or would fail.
   REDIRECTION: Reports whether the client redirection task files worked in their last rehearsal, and what remains untested.
   SERVICE_UNREACHABLE: Clients were redirected, but the service is not responding at the address that they use.
-  WATCHER_FAILED: The quorum watcher was installed, but its first run failed.
+  WATCHER_FAILED: The quorum watcher's first run failed, or its reports remain undelivered.
 
 Checks before a node is changed:
   ADDRESS_MISMATCH: The host does not have the address specified in the inventory.
@@ -537,7 +537,7 @@ Inventory and variables:
   BAD_METRICS: The metrics file cannot be written, or has a path that the node exporter does not read.
   CHOICE_IN_INVENTORY: The inventory contains a decision for a single run, such as an override or the backup to restore.
   OPTION_REMOVED: The inventory, the playbook or the command sets a role option that a variable has replaced.
-  BAD_NOTIFY_ON: The variable `dsm_watch_notify_on` lists an unknown kind of report.
+  BAD_NOTIFY_ON: The variable `dsm_watch_notify_on` lists an unknown kind of report, or a test or heartbeat would launch a failover.
   BAD_REFERENCE: An entry of `dsm_watch_references` is not an address with a port.
   BINARY_MISSING: A command's program does not exist on the host that runs it.
   BROKEN_NODE_MISSING: The node to replace is not specified.

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import assess_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.findings import Finding
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import InstalledWatcher
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import (
     InventoryFacts,
     Member,
@@ -36,7 +37,11 @@ def left(shipped: str = AFTER, drill: str = f"drill-1 {AFTER}", moved: str = MOV
         "backups": {"b2": {"fingerprint": FOLDED["accepted_fingerprint"], "verdict": "ok", "recorded_at": shipped}},
     }
     name, began = drill.split()
-    around = {"members": list_members(), "watchers": {"store1": NODES}, "inventory": InventoryFacts(stores=STORES)}
+    around = {
+        "members": list_members(),
+        "watchers": {"store1": InstalledWatcher(NODES)},
+        "inventory": InventoryFacts(stores=STORES),
+    }
     known = replace(READY, folded=folded, drills=[{**DRILL, "id": name, "began": began}], **around | changes)
     assessment = assess_site(known)
     findings = [fact for fact in assessment.facts if isinstance(fact, Finding)]
@@ -55,7 +60,7 @@ def test_nothing_is_left_once_everything_has_followed() -> None:
         ({"members": list_members(names=["a1"]), "watchers": {}}, "TOO_FEW_NODES", "expand_cluster"),
         ({"members": list_members(Member("home", "home"))}, "BACKUP_DESTINATION", "configure_backup"),
         ({"shipped": BEFORE}, "SHIPPING", "ship_backups"),
-        ({"watchers": {"store1": ["d1"]}}, "WATCHER", "quorum_watch"),
+        ({"watchers": {"store1": InstalledWatcher(["d1"])}}, "WATCHER", "quorum_watch"),
         ({"members": list_members(HOME._replace(label=""))}, "LABELS", "label_datacenters"),
         ({"inventory": InventoryFacts(stores={"store1": "Home"})}, "SAME_DATACENTER", "replicate_backups"),
         ({"drill": f"drill-1 {BEFORE}"}, "REHEARSAL", "rehearse"),
@@ -64,6 +69,11 @@ def test_nothing_is_left_once_everything_has_followed() -> None:
 )
 def test_each_thing_that_is_left_has_its_command(change: dict[str, Any], code: str, playbook: str) -> None:
     assert left(**change) == {code: playbook}
+
+
+def test_a_watcher_that_cannot_deliver_is_a_risk_although_production_never_moved() -> None:
+    assert list(left(moved="", watchers={"store1": InstalledWatcher(NODES, undelivered=1)})) == ["WATCHER_FAILED"]
+    assert left(moved="") == {}
 
 
 def test_a_site_without_data_centres_needs_no_labels() -> None:

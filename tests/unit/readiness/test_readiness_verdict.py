@@ -24,7 +24,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.re
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.report import build_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.inventory_choices import RemovedOption
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import InventoryFacts
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import (
+    InventoryFacts,
+    Member,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 
 NOW = "2026-12-22T02:05:00Z"
@@ -586,3 +589,24 @@ def test_an_option_for_the_failover_is_not_offered_for_the_report() -> None:
     rerun = {"text": "to wipe it", "command": {"playbook": "THIS_RUN", "variables": {"dsm_start_over": "true"}}}
     report = judge_readiness(replace(READY, standby=(refused({**refusal("ANY"), "ways": [rerun]}), *SPARES)))
     assert [step["command"] for step in report["steps"]] == [{"playbook": "fail_over", "check": True}]
+
+
+@pytest.mark.parametrize(
+    ("disaster_at", "members", "loss"),
+    [
+        ("2026-12-22T02:10:00Z", {}, "57 min up to the disaster (target: 2 h)"),
+        ("2026-12-22T01:00:00Z", {}, "0 s up to the disaster (target: 2 h)"),
+        ("2026-12-21T02:10:00Z", {}, "4 h if you failed over now (target: 2 h, missed)"),
+        ("2026-12-23T02:10:00Z", {}, "4 h if you failed over now (target: 2 h, missed)"),
+        ("2026-12-22T02:10:00Z", {"dc1-n1": Member()}, "4 h if you failed over now (target: 2 h, missed)"),
+    ],
+)
+def test_during_an_outage_the_data_loss_ends_at_a_disaster_time_that_a_failover_accepts(
+    disaster_at: str, members: dict[str, Member], loss: str
+) -> None:
+    late = replace(READY, now=parse_utc_time("2026-12-22T05:13:00Z"), data_loss_target=7200)
+    site = late.site_with_backups._replace(disaster_at=parse_utc_time(disaster_at))
+    found = judge_readiness(replace(late, site=site, members=members))
+    assert wording.describe_data_loss(found) == [loss]
+    (fact,) = (fact for fact in found["facts"] if fact["code"] == "DATA_LOSS")
+    assert (fact["state"] == "good") is ("disaster" in loss) and fact["until"] is None

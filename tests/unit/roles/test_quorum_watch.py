@@ -23,6 +23,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.upkeep.w
 )
 
 ROOT = Path(__file__).resolve().parents[3]
+DURATIONS = {"quorum_watch_heartbeat": "1d", "quorum_watch_interval": "1m", "quorum_watch_timeout": 10}
+LAUNCH = ["python3", "/usr/local/lib/awx-launch", "DSM fail over", "-e", "dsm_accepted_by=on-call"]
 
 
 def test_settings_as_people_type_them(own_records: None) -> None:
@@ -39,9 +41,7 @@ def test_settings_as_people_type_them(own_records: None) -> None:
             "dsm_watch_metrics": path,
             "dsm_watch_notify_on": kinds,
             "dsm_api_ca": "",
-            "quorum_watch_heartbeat": "1d",
-            "quorum_watch_interval": "1m",
-            "quorum_watch_timeout": 10,
+            **DURATIONS,
         }
         for references, path, kinds in given
     ]
@@ -50,6 +50,26 @@ def test_settings_as_people_type_them(own_records: None) -> None:
     assert [len(one.values["config"]["references"]) for one in found[:-1]] == [2, 1, 0, 0]
     codes = [[reason.code for reason in one.refusals] for one in found]
     assert codes == [[], [], [], [], ["BAD_REFERENCE", "BAD_METRICS", "BAD_NOTIFY_ON", "VARIABLE_TYPE"]]
+
+
+@pytest.mark.parametrize(
+    ("argv", "kinds", "is_refused"),
+    [
+        (LAUNCH, ["lost"], False),
+        (LAUNCH, ["lost", "heartbeat"], True),
+        (LAUNCH, ["test"], True),
+        (LAUNCH, [], True),
+        ([*LAUNCH, "--watcher"], [], False),
+        ([*LAUNCH[:2], "DSM cluster status"], [], False),
+        (["mail", "oncall"], [], False),
+    ],
+)
+def test_no_routine_report_may_launch_a_failover(
+    own_records: None, argv: list[str], kinds: list[str], is_refused: bool
+) -> None:
+    given = {"dsm_watch_notify_argv": argv, "dsm_watch_notify_on": kinds, "dsm_api_ca": "", **DURATIONS}
+    found = plan_watcher(PlainTask("quorum_watch", given), WatcherOptions([{"name": "n1"}]))
+    assert [reason.code for reason in found.refusals] == ["BAD_NOTIFY_ON"] * is_refused
 
 
 def test_a_mail_program_can_send_from_the_unit(decide: Callable[..., dict[str, Any]]) -> None:

@@ -43,6 +43,7 @@ def survey_host(context: ModuleContext) -> ModuleOutcome:
         version=versions.find_version_in_output(_run(runner, params["version_argv"]).stdout) if needs_version else "",
         python_failure=_test_store_python(runner, params["store_python"]) if params["store_python"] else "",
         watched=_list_watched_nodes(params["watcher_config"]) if params["watcher_config"] else [],
+        undelivered=_count_undelivered_reports(params["watcher_config"]) if params["watcher_config"] else 0,
     )
     if state:
         outcome.returns["node_state"] = state
@@ -105,3 +106,12 @@ def _list_watched_nodes(path: str) -> list[str]:
             return [str(node["name"]) for node in json.load(file)["endpoints"]]
     except (OSError, ValueError, LookupError, TypeError):
         return []
+
+
+def _count_undelivered_reports(path: str) -> int:
+    """Return the number of reports that the watcher with this configuration has queued because its command failed."""
+    try:
+        with open(path, "rb") as config, open(json.load(config)["memory"], "rb") as memory:
+            return len(json.load(memory)["undelivered"])
+    except (OSError, ValueError, LookupError, TypeError):
+        return 0

@@ -95,6 +95,9 @@ def check_data_loss(known: ReadinessInput) -> Facts:
     newest = f"{backup.name} is the newest backup for {dr_node.host.name}"
     message = f"a recovery would lose {format_seconds(lost)} of data: {newest}"
     evidence = Evidence(since=backup.taken.text)
+    if state == GOOD and known.disaster_at is not None:
+        yield Assurance("DATA_LOSS", message, evidence, backup.name)
+        return
     if state == GOOD:
         until = format_utc_time(backup.taken.earliest + known.allowed_loss)
         renewal = f"a new preparation of {dr_node.host.name}" if dr_node.is_golden_only else "a new backup"

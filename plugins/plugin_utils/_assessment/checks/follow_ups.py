@@ -124,11 +124,12 @@ def check_shipping(known: ReadinessInput) -> Facts:
 
 
 def check_watchers(known: ReadinessInput) -> Facts:
-    for host, nodes in known.watchers.items():
-        if set(nodes) == set(known.members):
+    for host, watcher in known.watchers.items():
+        if set(watcher.nodes) == set(known.members):
             yield Assurance("WATCHER", f"the watcher on {host} monitors the production nodes")
         else:
-            message = f"the watcher on {host} monitors {', '.join(nodes)} instead of the current production nodes"
+            watched = ", ".join(watcher.nodes)
+            message = f"the watcher on {host} monitors {watched} instead of the current production nodes"
             yield _build_task(
                 known, "WATCHER", Severity.CHORE, message, Way("update the watcher", build_command("quorum_watch"))
             )

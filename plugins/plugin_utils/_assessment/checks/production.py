@@ -169,4 +169,17 @@ def check_recovery_kit(known: ReadinessInput) -> Facts:
     yield Finding("RECOVERY_KIT_OLD", Severity.CHORE, message, build, evidence=Evidence(since=since))
 
 
-CHECKS = (check_secrets, check_settings, check_members, check_copies, check_recovery_kit)
+def check_watcher_reports(known: ReadinessInput) -> Facts:
+    """Report each quorum watcher whose notification command is failing, for example because a token has expired."""
+    for host, watcher in known.watchers.items():
+        if watcher.undelivered:
+            count = format_count(watcher.undelivered, "report")
+            message = f"the quorum watcher on {host} cannot send notifications: it has failed to deliver {count}"
+            log = Way(
+                f"read the error on {host}, then repair dsm_watch_notify_argv or renew its token",
+                shell=("journalctl -u kmsops-quorum-watch -n 20",),
+            )
+            yield Finding("WATCHER_FAILED", Severity.NO_MARGIN, message, log)
+
+
+CHECKS = (check_secrets, check_settings, check_members, check_copies, check_recovery_kit, check_watcher_reports)

@@ -20,7 +20,7 @@ _REUSE_SECONDS = 60
 
 
 def survey_store_host(task: JobTask) -> Result:
-    """Return the test of the store's Python and its watcher's nodes. The result is empty if the store is silent.
+    """Return the test of the store's Python and its watcher's state. The result is empty if the store is silent.
 
     The store's addresses go to the plans, because they show whether a restored cluster would deliver there.
     """

@@ -21,7 +21,7 @@ from ..._output.task_results import TaskMessage
 from ..._settings import value_checks
 from ..._settings.role_needs import ROLE_NEEDS
 
-#: The status does not use ``dsm_disaster_at``, and must still work during a disaster if that time is malformed.
+#: The status does not need ``dsm_disaster_at``, and must still work during a disaster if that time is malformed.
 _TIME_INVALID = "TIME_INVALID"
 
 

@@ -40,7 +40,7 @@ def collect_readiness_options(task: JobTask, options: InputOptions) -> JobResult
         "production": members["cluster"],
         "silence": "; ".join(problem["message"] for problem in members["problems"]),
         "standby": list_standby_nodes(roles, task.hostvars, plans, hosts.members),
-        "watchers": {host: queried[host]["watched"] for host in hosts.watchers if queried[host]["watched"]},
+        "watchers": {host: queried[host]["watcher"] for host in hosts.watchers if queried[host]["watcher"]},
         "python_failure": queried[hosts.store]["python_failure"],
         "second_stores": _describe_second_stores(task, queried),
         "brief": hosts.is_status,

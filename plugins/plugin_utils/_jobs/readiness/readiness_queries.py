@@ -43,11 +43,16 @@ def query_for_readiness(task: JobTask) -> JobResult:
     return JobResult(
         {
             "host": host,
-            "watched": survey.get("watched", []) if is_watcher else [],
+            "watcher": _describe_watcher(survey) if is_watcher else {},
             "python_failure": quote_program_failure({"stderr": python_errors}) if python_errors else "",
             "table": _read_second_store(task) if host in hosts.list_second_stores(has_quorum) else {},
         }
     )
+
+
+def _describe_watcher(survey: Result) -> Result:
+    """Return the fields of an ``InstalledWatcher``, or nothing if the host has no watcher."""
+    return {"nodes": survey["watched"], "undelivered": survey["undelivered"]} if survey.get("watched") else {}
 
 
 def _query_member(task: JobTask) -> None:

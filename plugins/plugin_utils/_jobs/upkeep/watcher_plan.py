@@ -64,6 +64,7 @@ def plan_watcher(task: JobTask, options: WatcherOptions) -> JobResult:
         *watch_rules.check_reference_hosts(references),
         *watch_rules.check_metrics_path("dsm_watch_metrics", metrics),
         *watch_rules.check_report_kinds(notify_on),
+        *watch_rules.check_failover_launch(task.setting("dsm_watch_notify_argv") or (), notify_on),
         *_check_authority(authority),
         *check_durations({name: task.read_variable(name) for name in _DURATIONS}),
     ]
