@@ -22,8 +22,7 @@ from ..plugin_utils._common import reason_wording
 from ..plugin_utils._inventory.checks import role_calls
 from ..plugin_utils._output import stdout_owner
 from ..plugin_utils._output.task_results import TaskMessage
-from ..plugin_utils._settings import removed_options
-from ..plugin_utils._settings.role_needs import ROLE_NEEDS, can_do_harm
+from ..plugin_utils._settings.role_needs import can_do_harm
 from ..plugin_utils._settings.setting_lookup import Settings
 from . import show
 
@@ -54,20 +53,18 @@ class ActionModule(ActionBase):
             call_registry.write_call(host, call)
             call_notes.begin_notes(role, known)
         result.update(is_preview=call.is_preview, reuse_seconds=call.reuse_seconds)
-        if is_nested and role not in ROLE_NEEDS:
-            return result
 
-        settings = Settings(known, self._templar.template)
-        accepted = parse_accepted_codes(settings.read_for_play(["dsm_accept"]).get("dsm_accept"))
-        only_warns = is_nested or bool(self._task.args.get("only_warn"))
-        refusals, warnings = removed_options.check_role_options(role, known, only_warns, accepted)
+        refusals: list[Problem] = []
+        warnings: list[Problem] = []
         if not is_nested:
-            needs_internals = can_do_harm(role) and not only_warns
+            needs_internals = can_do_harm(role) and not self._task.args.get("only_warn")
             (refusals if needs_internals else warnings).extend(self._check_internals(known))
             refusals += self._check_caller(role, known)
         if self._task.args.get("validate"):
             refusals += role_arguments.check_option_values(role, known, self._templar.template)
         if refusals:
+            settings = Settings(known, self._templar.template)
+            accepted = parse_accepted_codes(settings.read_for_play(["dsm_accept"]).get("dsm_accept"))
             refused = reason_wording.build_refusal_result([reason.as_dict() for reason in refusals], accepted)
             call_notes.note_failure(self._task, known, refused)
             return {**result, "failed": True, **refused}

@@ -10,8 +10,7 @@ module: role_check
 short_description: (Private) Check how a role is called
 version_added: 0.8.0
 description:
-  - Fails if a role is given an option that a variable has replaced. Roles that must not stop print a warning instead.
-  - Also fails if the role's arguments are invalid, or if a keyword of the caller would make the role unsafe.
+  - Fails if the role's arguments are invalid, or if a keyword of the caller would make the role unsafe.
   - Otherwise, permits this call of the role to make changes until something refuses it.
   - Always runs on the controller.
 options:
@@ -24,7 +23,7 @@ options:
     type: str
     default: main
   only_warn:
-    description: Whether the role continues in any case, because this entry point changes nothing.
+    description: Whether untested internals of Ansible cause only a warning, because this entry point changes nothing.
     type: bool
     default: false
   validate:

@@ -156,19 +156,6 @@ def test_starting_over_wipes_once_although_every_job_gets_the_answer(recovered: 
     assert launch.read_next_survey("expand", "failed").keys().isdisjoint({"dsm_start_over", "dsm_attested_by"})
 
 
-def test_the_survey_overrides_a_removed_option_in_the_inventory(prepared: GuideSite) -> None:
-    prepared.variables.update(dr_restore_tries=1, open_service_steps=[{"tasks": "tasks/gone.yml"}])
-    prepared.lose_production()
-    killed = (*BEFORE_THE_PLAN, "expand")
-    launch = Launch(prepared, {"dsm_accepted_by": "Ada"}, killed=killed)
-    survey = launch.read_next_survey("plan", "OPTION_REMOVED", "override")
-    assert "OPTION_REMOVED:open_service_steps" in survey["dsm_accept"] and not prepared.cluster_on("dr1")
-
-    launch = Launch(prepared, survey, APPROVED, APPROVED, killed=killed)
-    assert prepared.served_by() == prepared.cluster_on("dr1"), launch.report
-    assert launch.played["redirect clients"].code == 0
-
-
 @pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_a_recovery_that_serves_grows_although_its_step_has_failed(recovered: Site) -> None:
     recovered.fail("backup_run", "dr1", "DISK_FULL")

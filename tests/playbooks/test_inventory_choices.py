@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A decision or a removed option in the inventory is reported, and never decides which data clients get."""
+"""A decision in the inventory is reported, and never decides which data clients get."""
 
 from __future__ import annotations
 
@@ -10,12 +10,9 @@ import time
 import pytest
 from guide_site import GuideSite
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.removed_option_table import REMOVED_OPTIONS
-
 DAY = 86400
 RESTORE = "kmsops.fortanix_dsm.dr_restore"
 OPEN = "kmsops.fortanix_dsm.open_service"
-SECRET = "hunter2"
 OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
 
 
@@ -36,33 +33,6 @@ def served_keys(site: GuideSite) -> list[str]:
 def play_roles(site: GuideSite, calls: dict):
     (site.top / "own.yml").write_text(json.dumps([{"hosts": "dr1", "gather_facts": False, **calls}]))
     return site.play("own.yml", dsm_confirm="dr1", dsm_accepted_by="Ada")
-
-
-def test_a_removed_option_is_reported_early_and_stops_a_failover_but_not_shipping(prepared: GuideSite) -> None:
-    """The option names a task file that no longer exists, while its variable is correct."""
-    assert prepared.play("rehearse", dsm_confirm="dr1").code == 0
-    assert prepared.play("report_readiness", dsm_fail_when="at_risk").code == 0
-    prepared.variables.update(open_service_steps=[{"tasks": "tasks/gone.yml"}], dr_restore_api_key=SECRET)
-    prepared.hostvars["store1"] = {"backup_store_timer_variables": {"backup_prune_keep": 9}}
-    checked = prepared.play("check_setup")
-    readiness = prepared.play("report_readiness", dsm_fail_when="at_risk")
-    assert checked.code != 0 and checked.codes >= {"OPTION_REMOVED"}, checked.output
-    assert readiness.code != 0 and "AT RISK" in readiness.field("Result"), readiness.output
-    for name in ("open_service_steps", "dr_restore_api_key", "backup_prune_keep"):
-        assert f"{name} is set" in checked.summary and f"{name} is set" in readiness.summary
-
-    # Not even all removed options together stop a shipment.
-    prepared.hostvars["store1"] = {option: SECRET for options in REMOVED_OPTIONS.values() for option in options}
-    prepared.deliver_scheduled("new key")
-    shipped = prepared.play("ship_backups")
-    assert shipped.code == 0 and "backup_ship_rate_limit is set" in shipped.summary, shipped.output
-
-    prepared.lose_production()
-    stopped = prepared.play("fail_over", **OPENING)
-    assert stopped.codes == {"OPTION_REMOVED"} and not stopped.ran("isolate", "cluster_create"), stopped.output
-    played = prepared.paste(stopped.command_with("dsm_accept="))
-    assert played.code == 0 and "new key" in served_keys(prepared), played.output
-    assert not [run for run in (checked, readiness, shipped, stopped, played) if SECRET in run.output]
 
 
 def test_a_backup_that_was_chosen_for_one_role_does_not_count_for_the_next(

@@ -15,7 +15,6 @@ from step_files import list_included_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.tasks.registry import STEP_TASKS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.removed_option_table import REMOVED_OPTIONS
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 CARRY_OUT = ROLES / "carry_out"
@@ -42,15 +41,46 @@ _READ_IN_JOBS = {
 }
 _SOURCES = ("dsm_backup_sources_group", "dsm_recovery_sources", "dsm_former_sources")
 _OF_A_RECORD = ("dsm_scenario", "dsm_target_data_loss", "dsm_target_recovery_time")
-#: The settings that a role's steps use through a value that is derived from them
+_NODE = ("dsm_kubeconfig", "dsm_node_name")
+_NODE_API = ("dsm_kubeconfig", "dsm_node_api_ca", "dsm_service_name")
+#: The settings that a role uses through the planner, the action plugin or a value that is derived from them
 _ALSO_READ = {
-    "dr_node": _SOURCES,
-    "dr_restore": (*_SOURCES, *_OF_A_RECORD),
-    "expand_cluster": ("dsm_backup_sources_group", "dsm_service_address", "dsm_service_name"),
+    "abort_recovery": (
+        *(*_NODE, "dsm_accept", "dsm_api_ca", "dsm_api_host", "dsm_api_key"),
+        *("dsm_canary_name", "dsm_service_address", "dsm_service_name"),
+    ),
+    "backup_parts": ("dsm_kubeconfig",),
+    "backup_ship": ("dsm_kubeconfig",),
+    "dr_node": (
+        *(*_SOURCES, *_NODE, *_NODE_API, "dsm_accept", "dsm_attested_by"),
+        *("dsm_config_path", "dsm_datacenter", "dsm_master_key_rotated_at"),
+    ),
+    "dr_restore": (
+        *(*_SOURCES, *_OF_A_RECORD, *_NODE, *_NODE_API, "dsm_attested_by", "dsm_cluster_id"),
+        *("dsm_master_key_rotated_at", "dsm_second_store_group", "dsm_service_address", "dsm_tries"),
+    ),
+    "expand_cluster": (
+        *(*_NODE, "dsm_backup_sources_group", "dsm_cluster_id"),
+        *("dsm_datacenter", "dsm_service_address", "dsm_service_name"),
+    ),
+    "join_node": _NODE_API,
+    "label_datacenters": _NODE_API,
+    "node_state": (
+        *(*_NODE, *_NODE_API, "dsm_address", "dsm_api_host", "dsm_backup_max_age"),
+        *("dsm_cluster_id", "dsm_store_path", "dsm_version_argv"),
+    ),
+    "open_service": (
+        *(*_NODE, *_NODE_API, "dsm_accept", "dsm_backup_now_argv"),
+        *("dsm_cluster_id", "dsm_fence_attested", "dsm_service_address"),
+    ),
+    "readiness": ("dsm_kubeconfig",),
+    "recover_nodes": ("dsm_kubeconfig",),
     "rehearsal": (
-        *(*_SOURCES, *_OF_A_RECORD),
+        *(*_SOURCES, *_OF_A_RECORD, *_NODE, *_NODE_API),
         *("dsm_confirm", "dsm_open_service_steps", "dsm_service_address", "dsm_spare_nodes_group"),
     ),
+    "replace_node": (*_NODE, "dsm_accept", "dsm_datacenter", "dsm_version_argv"),
+    "source_clean": ("dsm_run_id",),
 }
 _RESTORES = ("dsm_address", "dsm_api_key", "dsm_restore_steps", "dsm_isolation")
 #: The variables without which a role refuses its usual work. They are not options with ``required``, because Ansible
@@ -91,14 +121,13 @@ def list_variables(role: Path) -> list[variables.Variable]:
     """
     files = [path for part in ("defaults", "tasks", "templates", "vars") for path in (role / part).rglob("*.*")]
     text = "".join(path.read_text("utf-8") for path in files)
-    # The planner reads these in Python.
-    names = set(REMOVED_OPTIONS.get(role.name, {}).values())
+    names = set(_ALSO_READ.get(role.name, ()))
     if "carry_out_entry: " in text:
         for step, file in re.findall(r"(?m)^#   (\S+)  .*  (\S+\.yml)", text):
             text += "".join(path.read_text("utf-8") for path in list_included_files(CARRY_OUT / "tasks" / file))
             names.update(_list_settings_of_step(step))
             names.update(STEP_KINDS[step].needs if step in STEP_KINDS else ())
-        names.update(_list_role_settings(text), _ALSO_READ.get(role.name, ()))
+        names.update(_list_role_settings(text))
     names.update(re.findall(r"'(dsm_\w+)' \| kmsops\.fortanix_dsm\._se", text))
     names.update(_list_settings_of_jobs(role.name))
     if "tasks_from: python.yml" in text:

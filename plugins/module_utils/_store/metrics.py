@@ -45,10 +45,6 @@ _HELP = {
     "least_recent_read_timestamp_seconds": "Time at which the least recently verified backup was last read in full.",
     "written_timestamp_seconds": "Time at which these metrics were written.",
 }
-_RELEASED_POLICY_FIELDS = (
-    *("keep", "max_copies", "max_age", "keep_within", "keep_history", "failed_grace", "fresh_within"),
-    *("need", "need_files", "headroom", "incoming_grace", "require", "rotated_at"),
-)
 
 
 def require_metrics_path(path: str | None) -> None:
@@ -103,14 +99,10 @@ def write_store_metrics(store: ClusterStore, path: str, needed: Needed) -> None:
 
 
 def record_retention_policy(store: ClusterStore, policy: RetentionPolicy) -> None:
-    """Save the released fields of a policy. Timers may run an older release, which ignores a file with other keys."""
-    fields = {name: getattr(policy, name) for name in _RELEASED_POLICY_FIELDS}
-    if RetentionPolicy(**fields) == read_last_policy(store):
+    """Save a policy, unless it is the saved one."""
+    if policy == read_last_policy(store):
         return
-    remembered = {"schema": 1, **fields}
-    if not policy.keep_history:
-        # The first releases do not know this key.
-        del remembered["keep_history"]
+    remembered = {"schema": 1, **policy._asdict()}
     write_to_store(os.path.join(store.path, "retention.json"), encode_canonical_json(remembered))
 
 

@@ -21,7 +21,6 @@ from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check
 from .._common.pasteable_commands import may_be_shown
 from .._plan.facts.backup_requests import asks_for_older_backup
-from .removed_option_table import find_removed_options
 
 #: Returns a variable's value, or None if it is unset or unreadable. Reading a value may run a lookup, so it is only
 #: called for names that resemble the collection's.
@@ -96,10 +95,9 @@ def find_mistyped_decisions(names: t.Iterable[str], read: ReadValue) -> list[Mis
 
 
 def _select_doubtful_names(names: t.Iterable[str]) -> list[str]:
-    """Return the names that may have been meant as another. The roles refuse their removed options themselves."""
+    """Return the names that may have been meant as another."""
     given = [name for name in names if _NAME.fullmatch(name)]
-    removed = {option.name for option in find_removed_options(given)}
-    return [name for name in given if name in _BACKUP_SETTINGS or not (name in variables.BY_NAME or name in removed)]
+    return [name for name in given if name in _BACKUP_SETTINGS or name not in variables.BY_NAME]
 
 
 def _squeeze(name: str) -> str:

@@ -35,7 +35,7 @@ class RoleNeeds(t.NamedTuple):
     #: Whether the role changes a cluster's configuration
     configures_cluster: bool = False
     deletes_backups: bool = False
-    #: Shipping and reports must continue despite a mistyped option, or a removed option in the inventory.
+    #: Shipping and reports must continue despite a mistyped option.
     must_continue: bool = False
 
 

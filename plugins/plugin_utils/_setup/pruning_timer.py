@@ -13,7 +13,6 @@ from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import UsedBy, Variable
 from .._settings import retention_mistakes, value_checks
-from .._settings.removed_option_table import find_removed_options
 
 Data = t.Mapping[str, t.Any]
 
@@ -60,7 +59,6 @@ def check_pruning_timer(
         found += stopping
         all_names = sorted({*map(str, names), *given})
         found += retention_mistakes.check_retention_mistakes(all_names, given)
-        found += [option.as_reason() for option in find_removed_options(all_names, ["backup_prune"])]
         for name in VARIABLES:
             found += value_checks.check_variable_value(name, given.get(name))
     warnings = [reason.as_dict() for reason in found]

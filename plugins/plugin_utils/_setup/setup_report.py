@@ -48,7 +48,6 @@ from .._settings import (
     host_text,
     host_variables,
     inventory_lines,
-    removed_options,
     schedule_targets,
     tested_releases,
 )
@@ -241,10 +240,9 @@ def _check_groups(setup: _Setup) -> list[Problem]:
 
 
 def _check_inventory_choices(setup: _Setup) -> list[Problem]:
-    """Return an error for each decision or removed role option that was left in the inventory."""
+    """Return an error for each decision that was left in the inventory."""
     choices = inventory_lines.list_inventory_decisions(setup.hostvars, setup.hosts)
-    options = removed_options.list_inventory_options(setup.hostvars, setup.hosts)
-    return [choice.as_reason() for choice in choices] + [option.as_reason() for option in options]
+    return [choice.as_reason() for choice in choices]
 
 
 def _collect_responses(setup: _Setup) -> HostResponses:

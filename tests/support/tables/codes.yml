@@ -536,7 +536,6 @@ Inventory and variables:
   BACKUP_UNKNOWN: The store does not have the requested backup.
   BAD_METRICS: The metrics file cannot be written, or has a path that the node exporter does not read.
   CHOICE_IN_INVENTORY: The inventory contains a decision for a single run, such as an override or the backup to restore.
-  OPTION_REMOVED: The inventory, the playbook or the command sets a role option that a variable has replaced.
   BAD_NOTIFY_ON: The variable `dsm_watch_notify_on` lists an unknown kind of report, or a test or heartbeat would launch a failover.
   BAD_REFERENCE: An entry of `dsm_watch_references` is not an address with a port.
   BINARY_MISSING: A command's program does not exist on the host that runs it.

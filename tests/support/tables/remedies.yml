@@ -118,7 +118,6 @@ Refusals that you can override:
     `database_path`, so that [the copy](safety.md#copies-of-wiped-databases) can use hard links.
   OLDER_THAN_JOIN: Use a later backup, or use the DR node for which this backup was taken.
   ONLY_COPY: Find out whether clients have written to the restored cluster. If they have, do not wipe the cluster.
-  OPTION_REMOVED: With the override, the run ignores the option. Roles that delete backups do not accept the override.
   OTHER_BACKUP_RESTORED: >-
     Omit `dsm_backup_id` to keep the restored backup, or [start over](../failover.md#it-was-the-wrong-backup).
   OTHER_LEDGER_BROKEN: If you override the refusal, backups are replicated, but events are not.

@@ -23,7 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.as
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.report import build_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.inventory_choices import RemovedOption
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.inventory_choices import InventoryChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import (
     InventoryFacts,
     Member,
@@ -513,9 +513,9 @@ def begun(step: str, minutes_ago: float, name: str = "drill-2") -> dict[str, Any
 
 
 def test_a_line_without_effect_in_the_inventory_is_a_risk() -> None:
-    inventory = InventoryFacts(removed_options=[RemovedOption("backup_prune_keep", "dsm_keep")])
+    inventory = InventoryFacts(choices=[InventoryChoice("dsm_accept", "STALE")])
     report = judge_readiness(replace(READY, inventory=inventory))
-    assert report["verdict"] == "at_risk" and list(list_remedies(report)) == ["OPTION_REMOVED"]
+    assert report["verdict"] == "at_risk" and list(list_remedies(report)) == ["CHOICE_IN_INVENTORY"]
 
 
 def judge_after(*drills: dict[str, Any], **state: Any) -> dict[str, Any]:

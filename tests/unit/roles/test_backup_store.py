@@ -353,8 +353,8 @@ def choose_timers(**given):
     return store_timers.choose_timers(task, StoreSettings(task, is_partial=False))
 
 
-def test_a_removed_pruning_option_stops_the_pruning_timer():
-    lines = [{}, {"backup_prune_keep": 9}, {"backup_store_timer_variables": {"backup_prune_keep": 9}}]
+def test_a_mistyped_pruning_variable_stops_the_pruning_timer():
+    lines = [{}, {"dsm_kep": 9}, {"backup_store_timer_variables": {"dsm_kep": 9}}]
     assert [choose_timers(**line).stops_pruning for line in lines] == [False, True, True]
 
 
@@ -368,15 +368,6 @@ def test_timers_do_not_get_a_duration_that_they_would_refuse():
     reasons = store_timers.check_timer_durations(store_timers.TimerChoice([{"job": "prune"}], given=given), "5M")
     assert [reason.message.split()[0] for reason in reasons] == ["dsm_backup_grace", "backup_store_timer_spread"]
     assert store_timers.check_timer_durations(store_timers.TimerChoice(given=given), "5M") == []
-
-
-def test_timers_that_are_listed_under_the_removed_option_stay_as_they_are():
-    """All timers share one inventory. Installing another list would change the pruning timer without checking it."""
-    look = looked(units=[{"path": f"/etc/systemd/system/kmsops-store-{job}.timer"} for job in ("ship", "prune")])
-    shipping = {"job": "ship", "calendar": "hourly"}
-    old = {"backup_store_timers": [shipping, {"job": "prune", "calendar": "daily"}]}
-    sites = [{}, old, {**old, "dsm_store_timers": [shipping]}]
-    assert [plan(site, look)["steps"] for site in sites] == [["no_timers"], [], []]
 
 
 def look_at_units(units: pathlib.Path, store: str):

@@ -1,74 +1,40 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Roles that Ansible runs refuse their removed options, and take the variables from the play or the role call."""
+"""Public roles begin with ``role_check``, and take the variables from the play or the role call."""
 
 from __future__ import annotations
 
 import json
 import os
-import re
 import subprocess
 import sys
-from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
-from many_backups import Filler
+import pytest
+import yaml
 from module_docs import COLLECTION, ROOT
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.removed_option_table import REMOVED_OPTIONS
+ROLES = sorted(path.name for path in (ROOT / "roles").iterdir())
 
-SECRET = "hunter2"
-PUBLIC_ROLES = [
-    role
-    for role in REMOVED_OPTIONS
-    if "short_description: (Private)" not in (ROOT / "roles" / role / "meta/argument_specs.yml").read_text("utf-8")
-]
-PlayStore = Callable[..., str]
+
+def read_role_file(role: str, name: str) -> Any:
+    return yaml.load((ROOT / "roles" / role / name).read_bytes(), yaml.CSafeLoader)
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_every_public_role_begins_with_the_check(role: str) -> None:
+    description = read_role_file(role, "meta/argument_specs.yml")["argument_specs"]["main"]["short_description"]
+    first, *_others = read_role_file(role, "tasks/main.yml")
+    first = first.get("block", [first])[0]
+    begins_with_check = first.get(f"{COLLECTION}.role_check") == {"role": role} and "when" not in first
+
+    assert begins_with_check or description.startswith("(Private)")
 
 
 def write_plays(path: Path, *plays: dict[str, object]) -> Path:
     path.write_text(json.dumps([{"hosts": "all", "gather_facts": False, **play} for play in plays]))
     return path
-
-
-def test_each_role_refuses_all_its_options_and_prints_no_value(tmp_path: Path, play_store: PlayStore) -> None:
-    tasks = [
-        {
-            "block": [
-                {
-                    "ansible.builtin.include_role": {"name": f"{COLLECTION}.{role}", "rolespec_validate": False},
-                    "vars": dict.fromkeys(REMOVED_OPTIONS[role], "{{ secret }}"),
-                }
-            ],
-            "rescue": [{"ansible.builtin.meta": "noop"}],
-        }
-        for role in PUBLIC_ROLES
-    ]
-    playbook = write_plays(tmp_path / "own.yml", {"tasks": tasks})
-    # A role that continues by mistake must not reach this machine.
-    unreachable = {"ansible_connection": "ssh", "ansible_ssh_executable": "/bin/false"}
-
-    output = play_store(playbook, "--check", "-vvv", secret=SECRET, **unreachable)
-
-    named = dict(re.findall(r"OPTION_REMOVED: (\w+) is set, but only (\w+) has an effect", output))
-    assert named == {option: variable for role in PUBLIC_ROLES for option, variable in REMOVED_OPTIONS[role].items()}
-    assert f"rescued={len(PUBLIC_ROLES)} " in output and "unreachable=0" in output
-    assert SECRET not in output
-
-
-def test_a_removed_retention_option_deletes_nothing_even_if_overridden(tmp_path: Path, play_store: PlayStore) -> None:
-    filler = Filler(tmp_path / "store", 6)
-    for _index in range(5):
-        filler.publish(sealed=())
-    filler.close()
-    override = "dsm_accept=OPTION_REMOVED,OPTION_REMOVED:backup_prune_keep,OPTION_REMOVED:backup_prune_max_age"
-    settings = {"dsm_store_path": str(tmp_path / "store"), "dsm_keep": 1, "dsm_max_copies": 3}
-
-    output = play_store("prune_backups", "-e", override, backup_prune_keep=5, backup_prune_max_age="1y", **settings)
-
-    assert "Rename backup_prune_keep to dsm_keep" in output and "Rename backup_prune_max_age to dsm_max_age" in output
-    assert "failed=1" in output and "dsm_accept=" not in output
-    assert sorted(os.listdir(filler.backups)) == filler.ids
 
 
 def expect_store_path(expected: str) -> dict[str, object]:

@@ -53,6 +53,7 @@ def check(monkeypatch):
         ("dsm_backup", ID, f"-e dsm_backup_id={ID}"),
         ("dsm_recovery_backup", BEFORE, f"-e dsm_backup_id={BEFORE}"),
         ("dr_restore_bakup", BEFORE, f"-e dsm_backup_id={BEFORE}"),
+        ("dr_restore_backup", ID, f"-e dsm_backup_id={ID}"),
         ("back_out", "true", "-e dsm_back_out=true"),
         ("rehearsal_expand", False, "-e dsm_rehearsal_expand=false"),
         ("dsm_backup_no", ID, f"-e dsm_backup_id={ID}"),
@@ -86,7 +87,7 @@ def test_a_mistyped_option_is_refused_with_its_correction(check, name, value, fi
         {"awx_job_id": 7, "tower_user_name": "ada", "kmsops_verdict": "x", "__dsm_after_restore": True},
         {"backup_id": ID, "dsm_backup_id": ID},
         {"DSM_API_KEY": "x", "dsm_api_key": "x"},
-        {"dsm_backup": {"cron_schedule": "0 * * * *"}, "dr_restore_push_user": "ada", "dr_restore_backup": ID},
+        {"dsm_backup": {"cron_schedule": "0 * * * *"}, "dr_restore_push_user": "ada"},
         {"_raw_params": "Lovelace"},
     ],
 )

@@ -30,22 +30,30 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retenti
 
 RETENTION_KEYS = """
     schema keep max_copies max_age keep_within failed_grace fresh_within need need_files headroom incoming_grace
-    require rotated_at
+    require rotated_at keep_history
 """
 
 
-@pytest.mark.parametrize(("history", "more_keys"), [({}, []), ({"daily": 7}, ["keep_history"])])
-def test_retention_json_has_the_released_keys(tmp_path: Path, history: dict[str, int], more_keys: list[str]) -> None:
-    metrics.record_retention_policy(SimpleNamespace(path=str(tmp_path)), RetentionPolicy(keep=3, keep_history=history))
+def test_retention_json_has_the_released_keys(tmp_path: Path) -> None:
+    metrics.record_retention_policy(SimpleNamespace(path=str(tmp_path)), RetentionPolicy(keep=3))
 
     written = json.loads((tmp_path / "retention.json").read_text("utf-8"))
-    released = {*RETENTION_KEYS.split(), *more_keys}
+    released = set(RETENTION_KEYS.split())
 
     assert sorted(set(written) - released) == [], (
-        "remove these fields from _RELEASED_POLICY_FIELDS (_store/metrics.py). "
+        "leave these fields out in record_retention_policy (_store/metrics.py). "
         "Do not add them to RETENTION_KEYS: older releases ignore a file with an unknown key"
     )
     assert sorted(released - set(written)) == [], "keep writing these keys, because older releases read them"
+
+
+def test_retention_json_from_an_earlier_release_is_read(tmp_path: Path) -> None:
+    """Releases up to 0.8.0 omit an empty ``keep_history``."""
+    fields = RetentionPolicy(keep=3)._asdict()
+    del fields["keep_history"]
+    (tmp_path / "retention.json").write_text(json.dumps({"schema": 1, **fields}), "utf-8")
+
+    assert metrics.read_last_policy(SimpleNamespace(path=str(tmp_path))) == RetentionPolicy(keep=3, require=[])
 
 
 def list_keys(form: object, prefix: str = "") -> list[str]:

@@ -71,7 +71,7 @@ def check_copies(known: ReadinessInput) -> Facts:
 
 
 def check_settings(known: ReadinessInput) -> Facts:
-    """Report missing and invalid settings, and decisions or removed options that were left in the inventory."""
+    """Report missing and invalid settings, and decisions that were left in the inventory."""
     for name, article in known.missing.items():
         message = f"{name} is not set, but a recovery requires it"
         fix = f"take the command for {name} from {article}"
@@ -81,8 +81,6 @@ def check_settings(known: ReadinessInput) -> Facts:
         yield adopt_problem(problem, Severity.NO_MARGIN, name)
     for choice in known.inventory.choices:
         yield adopt_problem(choice.as_reason(), Severity.NO_MARGIN, choice.name)
-    for option in known.inventory.removed_options:
-        yield adopt_problem(option.as_reason(), Severity.NO_MARGIN, option.name)
     for problem in check_rotation_time(known.rotated_at):
         yield adopt_problem(problem, Severity.NO_MARGIN, source=UNKNOWN)
 

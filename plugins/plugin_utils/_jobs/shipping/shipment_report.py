@@ -15,7 +15,6 @@ from ..._action.job_task import JobTask, omit_unset
 from ..._common.summary_fields import SummaryFields, list_entries, read_entries
 from ..._output.task_results import TaskMessage
 from ..._plan.observe.host_reports import Result
-from ..._settings import removed_options
 from ..._shipping import ship_plan
 from .shipment import Shipment, read_shipment
 from .verification_plan import read_backup_checks
@@ -61,8 +60,6 @@ def report_transfer(task: JobTask, options: TransferOutcome) -> JobResult:
         failures = _describe_missing_golden_backup(options.transfer, golden_for)
     needs_verification = bool(report["published"]) and not task.is_preview
     warnings = list(read_entries(report["_unhashed"]))
-    if needs_verification:
-        warnings += removed_options.check_role_options("backup_verify", task.variables, True, task.accepted).warnings
     has_finished = shipment.is_predictable and not options.transfer.get("failed")
     values = {
         "needs_verification": needs_verification,

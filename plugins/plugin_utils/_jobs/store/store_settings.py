@@ -98,13 +98,13 @@ class StoreSettings:
     @cached_property
     def timers(self) -> list[Result]:
         """The configured timers, including a pruning timer whose settings are unsafe."""
-        if self._is_partial or self._must_leave_timers:
+        if self._is_partial or self._only_repairs:
             return []
         return list(self._task.setting("dsm_second_store_timers" if self._replicates else "dsm_store_timers"))
 
     @cached_property
     def leaves_timers(self) -> bool:
-        return bool(self._task.option("backup_store_leave_timers")) or self._must_leave_timers
+        return bool(self._task.option("backup_store_leave_timers")) or self._only_repairs
 
     def list_requirements(self, look: Result) -> list[str]:
         """Return the requirements files. Timers that this run leaves alone, such as another cluster's, need Ansible."""
@@ -134,9 +134,5 @@ class StoreSettings:
         return self.is_second and self._task.host in self._task.site.second_stores
 
     @cached_property
-    def _must_leave_timers(self) -> bool:
-        only_repairs = self._replicates and self._task.setting("dsm_replicate_state") == "repaired"
-        # Timers under this removed option may be shipping the backups. Installing others would replace the settings
-        # that all timers share, without checking them for pruning.
-        has_former_timers = "backup_store_timers" in self._task.variables
-        return only_repairs or has_former_timers
+    def _only_repairs(self) -> bool:
+        return self._replicates and self._task.setting("dsm_replicate_state") == "repaired"

@@ -2,17 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Describes the inventory lines that have no effect: decisions for a single run, and removed role options.
-
-No side effects.
-"""
+"""Describes the inventory lines that have no effect because they are decisions for a single run. No side effects."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ....module_utils._base.problems import Problem
-from ....module_utils._base.settings.variables import COMMAND_ONLY
 
 CODE = "CHOICE_IN_INVENTORY"
 BACKUP = "dsm_backup_id"
@@ -37,20 +33,6 @@ class InventoryChoice(t.NamedTuple):
         else:
             message = f"the inventory sets {self.name}, which has no effect there"
         return Problem(CODE, message, self.remedy)
-
-
-class RemovedOption(t.NamedTuple):
-    """A role option that a variable has replaced. Its value is never read, and may be a secret."""
-
-    name: str
-    variable: str
-
-    def as_reason(self) -> Problem:
-        message = f"{self.name} is set, but only {self.variable} has an effect"
-        remedy = f"Rename {self.name} to {self.variable}"
-        if self.variable in COMMAND_ONLY:
-            remedy += " in the command or the playbook. If it is in the inventory, remove it"
-        return Problem("OPTION_REMOVED", message, remedy)
 
 
 def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice], refusals: t.Iterable[Problem]) -> list[str]:

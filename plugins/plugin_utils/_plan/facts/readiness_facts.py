@@ -11,7 +11,7 @@ import typing as t
 from ....module_utils._base.parsers.durations import parse_duration
 from ....module_utils._base.problems import Problem
 from ....module_utils._base.settings.variables import find_variable_default
-from .inventory_choices import InventoryChoice, RemovedOption
+from .inventory_choices import InventoryChoice
 
 ROLLBACK_WINDOW = "dsm_rollback_window"
 DEFAULT_ROLLBACK_WINDOW = parse_duration(find_variable_default(ROLLBACK_WINDOW)) or 0
@@ -34,7 +34,6 @@ class InventoryFacts(t.NamedTuple):
     rehearsed: t.Mapping[str, t.Mapping[str, str]] = {}  # digests of the settings that a rehearsal tests, by host
     unreadable: t.Mapping[str, Problem] = {}  # invalid failover or readiness settings, keyed by name
     choices: t.Sequence[InventoryChoice] = ()  # decisions that were left in the inventory
-    removed_options: t.Sequence[RemovedOption] = ()
     rehearsal_expands: bool = False  # dsm_rehearsal_expand is set for a DR node
     rollback_window: float = DEFAULT_ROLLBACK_WINDOW  # seconds
 

@@ -207,7 +207,7 @@ def test_the_store_is_thinned_and_the_table_says_why_each_backup_stays(filler: F
     table = module("backup_table", filler, **POLICY).table
     assert table[-1].endswith("  daily history, weekly history") and table[-2].endswith("  daily history")
     prune(filler, keep=9)
-    assert "keep_history" not in json.loads(remembered.read_text())
+    assert json.loads(remembered.read_text())["keep_history"] == {}
 
 
 def test_unnoticed_damage_is_found_before_the_rest_of_its_day_goes(filler: Filler) -> None:
