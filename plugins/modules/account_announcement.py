@@ -26,13 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show how the recovery account will be set up
-  kmsops.fortanix_dsm.account_announcement:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

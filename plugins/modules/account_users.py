@@ -18,21 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Describe the clusters that use the recovery account
-  kmsops.fortanix_dsm.account_users:
-"""
-
-RETURN = r"""
-fingerprint:
-  description: Production's fingerprint.
-  returned: success
-  type: str
-clients:
-  description: The addresses of a restored cluster's nodes.
-  returned: success
-  type: list
-ssh_versions:
-  description: The OpenSSH version of each of these nodes.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

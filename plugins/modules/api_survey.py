@@ -18,8 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Test access to the API
-  kmsops.fortanix_dsm.api_survey:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

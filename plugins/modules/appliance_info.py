@@ -43,17 +43,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Inspect the appliance
-  kmsops.fortanix_dsm.appliance_info:
-    config_path: /home/administrator/config.yaml
-  register: appliance
-"""
-
-RETURN = r"""
-answers:
-  description: The information collected from the host and its tools.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """
 
 from ..module_utils._base import module

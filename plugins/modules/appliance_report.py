@@ -33,21 +33,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Compare the appliances with the assumptions
-  kmsops.fortanix_dsm.appliance_report:
-"""
-
-RETURN = r"""
-settings:
-  description: The appliance settings with which the hosts can be read.
-  returned: success
-  type: dict
-path:
-  description: The file's path on the control host.
-  returned: if O(file_name) is set
-  type: str
-holds:
-  description: Whether all assumptions hold.
-  returned: success
-  type: bool
+# Only for the collection's own tasks
 """

@@ -32,9 +32,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check the hosts that AWX has imported
-  kmsops.fortanix_dsm.awx_import_check:
-    failed_source: DSM inventory from Git
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

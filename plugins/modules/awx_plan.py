@@ -23,20 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan the objects in AWX
-  kmsops.fortanix_dsm.awx_plan:
-    kit: "{{ playbook_dir }}/vars/awx_kit.yml"
-"""
-
-RETURN = r"""
-new:
-  description: The objects that AWX does not have yet.
-  returned: success
-  type: list
-  elements: str
-reasons:
-  description: The reasons why jobs could not run.
-  returned: success
-  type: list
-  elements: dict
+# Only for the collection's own tasks
 """

@@ -22,9 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show who can bypass the approvals in AWX
-  kmsops.fortanix_dsm.awx_role_check:
-    roles: {execute: 7}
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

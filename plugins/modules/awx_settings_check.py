@@ -23,9 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check the settings for AWX
-  kmsops.fortanix_dsm.awx_settings_check:
-    kit: "{{ playbook_dir }}/vars/awx_kit.yml"
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -22,16 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Read the outcome of a workflow's steps
-  kmsops.fortanix_dsm.awx_steps:
-    workflow_job: "12"
-  no_log: true
-"""
-
-RETURN = r"""
-notes:
-  description: The status of each step, or why it is unknown.
-  returned: success
-  type: list
-  elements: str
+# Only for the collection's own tasks
 """

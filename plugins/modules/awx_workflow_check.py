@@ -28,27 +28,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Compare a workflow in AWX with the kit
-  kmsops.fortanix_dsm.awx_workflow_check:
-    workflow: "{{ planned.workflows[0] }}"
-"""
-
-RETURN = r"""
-is_same:
-  description: Whether the workflow has every step and link.
-  returned: unless O(is_replacement) is set
-  type: bool
-starts_over:
-  description: Whether any workflow with the temporary name must be removed.
-  returned: unless O(is_replacement) is set
-  type: bool
-id:
-  description: The replacement's ID.
-  returned: if O(is_replacement) is set
-  type: int
-holders:
-  description: The users and teams that have each role on the old workflow.
-  returned: if O(is_replacement) is set
-  type: list
-  elements: dict
+# Only for the collection's own tasks
 """

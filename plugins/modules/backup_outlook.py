@@ -22,8 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show the backup outlook
-  kmsops.fortanix_dsm.backup_outlook:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

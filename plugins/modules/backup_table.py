@@ -77,36 +77,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Build the backup table
-  kmsops.fortanix_dsm.backup_table:
-    store: /srv/dsm-store
-    keep: 3
-    dr_nodes: {oor-dsm1: ''}
-"""
-
-RETURN = r"""
-table:
-  description: A sentence about each cluster and a row for each backup, as lines of text.
-  returned: success
-  type: list
-  elements: str
-fields:
-  description: The content of RV(summary), as fields for the summary of a run.
-  returned: success
-  type: dict
-holds:
-  description: For each cluster, the backups whose deletion the last pruning run postponed, and until when.
-  returned: success
-  type: dict
-newest:
-  description: For each cluster, when its newest good backup was taken, in seconds since the epoch. Null if it has none.
-  returned: success
-  type: dict
-summary:
-  description: The same as RV(table), with each series of similar older backups collapsed into two rows.
-  returned: success
-  type: list
-  elements: str
+# Only for the collection's own tasks
 """
 
 import json

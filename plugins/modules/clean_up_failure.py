@@ -28,13 +28,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Describe a rehearsal's failed clean-up
-  kmsops.fortanix_dsm.clean_up_failure:
-"""
-
-RETURN = r"""
-problem:
-  description: Both failures, for the C(refuse) module.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

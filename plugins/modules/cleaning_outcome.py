@@ -26,17 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Record a step in the cleaning of the delivery hosts
-  kmsops.fortanix_dsm.cleaning_outcome:
-"""
-
-RETURN = r"""
-going:
-  description: The backups to delete.
-  returned: success
-  type: list
-removed:
-  description: The deleted backups or, in check mode, those to delete.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -26,17 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Begin to clean the delivery hosts
-  kmsops.fortanix_dsm.cleaning_plan:
-"""
-
-RETURN = r"""
-places:
-  description: The directories.
-  returned: success
-  type: list
-reasons:
-  description: The reasons to refuse the run.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

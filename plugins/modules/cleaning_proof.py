@@ -23,13 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Require verified copies before a deletion
-  kmsops.fortanix_dsm.cleaning_proof:
-"""
-
-RETURN = r"""
-batches:
-  description: The backups to delete, in batches.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

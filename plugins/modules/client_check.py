@@ -25,17 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check that clients can reach the service
-  kmsops.fortanix_dsm.client_check:
-"""
-
-RETURN = r"""
-is_reached:
-  description: Whether the service has responded.
-  returned: success
-  type: bool
-run_time:
-  description: How long the run has taken.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

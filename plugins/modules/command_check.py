@@ -26,13 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check a site's commands
-  kmsops.fortanix_dsm.command_check:
-"""
-
-RETURN = r"""
-blocking:
-  description: The problems that cannot be left for later.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -18,13 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Look for the programs that isolate nodes and redirect clients
-  kmsops.fortanix_dsm.command_search:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -27,13 +27,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Compare config.yaml on the nodes
-  kmsops.fortanix_dsm.config_comparison:
-"""
-
-RETURN = r"""
-first:
-  description: The node whose file is applied.
-  returned: success
-  type: str
+# Only for the collection's own tasks
 """

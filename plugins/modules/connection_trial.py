@@ -22,13 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Test a faster connection setting
-  kmsops.fortanix_dsm.connection_trial:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -28,17 +28,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Describe the copy of a backup on a node
-  kmsops.fortanix_dsm.copy_result:
-"""
-
-RETURN = r"""
-backup:
-  description: The backup, with the path and checksum of the copy.
-  returned: success
-  type: dict
-notes:
-  description: The notes to write on the node.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

@@ -26,13 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: List the deliveries of a shipment
-  kmsops.fortanix_dsm.delivery_listing:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -18,13 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan a delivery trial
-  kmsops.fortanix_dsm.delivery_plan:
-"""
-
-RETURN = r"""
-  is_possible:
-    description: Whether a restored cluster has a destination that this run may test.
-    returned: success
-    type: bool
+# Only for the collection's own tasks
 """

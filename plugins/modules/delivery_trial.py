@@ -86,47 +86,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Test the destination
-  kmsops.fortanix_dsm.delivery_trial:
-    store: /srv/dsm-store
-    scp:
-      server_ip: 203.0.113.50
-      username: dsmbackup
-      password: "{{ vault_dsm_recovery_scp_password }}"
-      path: /home/dsmbackup/recovery
-    key_file: /etc/kmsops/pull_ed25519
-    known_hosts: /etc/kmsops/known_hosts
-"""
-
-RETURN = r"""
-reasons:
-  description: The failed tests, each with C(code), C(message) and C(remedy).
-  returned: success
-  type: list
-  elements: dict
-untried:
-  description: The items that could not be tested, and why.
-  returned: success
-  type: list
-  elements: str
-doubts:
-  description: The entries in RV(untried) for which the store's partial tests found no problem.
-  returned: success
-  type: list
-  elements: str
-scp_doubt:
-  description: Why the account may refuse the nodes' C(scp). Empty if the tests found no reason.
-  returned: success
-  type: str
-worked:
-  description: The tests that passed.
-  returned: success
-  type: list
-  elements: str
-drill:
-  description: The record that contains the test results. Empty if nothing was recorded.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """
 
 import time

@@ -22,9 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Choose the DR node
-  kmsops.fortanix_dsm.dr_node_choice:
-    is_rehearsal: true
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -18,17 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Identify the DR nodes from the inventory
-  kmsops.fortanix_dsm.dr_node_identities:
-"""
-
-RETURN = r"""
-names:
-  description: Each node's name, or an empty string.
-  returned: success
-  type: dict
-serials:
-  description: Each node's serial number, or an empty string.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

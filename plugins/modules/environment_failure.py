@@ -25,13 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Report why a Python environment was not built
-  kmsops.fortanix_dsm.environment_failure:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -25,17 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan a backup store's Python environment
-  kmsops.fortanix_dsm.environment_plan:
-"""
-
-RETURN = r"""
-directory:
-  description: The new environment's directory.
-  returned: success
-  type: str
-lists:
-  description: The requirements files.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -36,17 +36,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan the storage of the encrypted parts
-  kmsops.fortanix_dsm.escrow_inspection:
-"""
-
-RETURN = r"""
-reasons:
-  description: The reasons to refuse the run.
-  returned: success
-  type: list
-needs_encryption:
-  description: Whether the member lacks a current encrypted file.
-  returned: success
-  type: bool
+# Only for the collection's own tasks
 """

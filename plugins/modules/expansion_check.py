@@ -23,9 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check the size of the restored cluster
-  kmsops.fortanix_dsm.expansion_check:
-    is_playbook: true
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

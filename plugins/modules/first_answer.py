@@ -18,8 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show the API status at once
-  kmsops.fortanix_dsm.first_answer:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -50,21 +50,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Label the production nodes
-  kmsops.fortanix_dsm.generation_label:
-    generations: "{{ ledger.folded.generations }}"
-    guests: "{{ ledger.folded.guests }}"
-"""
-
-RETURN = r"""
-before:
-  description: C(generation) and C(guest) of every node before the run. Null if unknown.
-  returned: success
-  type: dict
-after:
-  description: Like RV(before), after the run (predicted in check mode).
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """
 
 import typing as t

@@ -27,12 +27,8 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Fail if a role ended before it reached its goal
-  kmsops.fortanix_dsm.goal_check:
-    hosts: "{{ ansible_play_hosts }}"
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""
 
 from ..module_utils._base.module import refuse_without_action, run_module
 

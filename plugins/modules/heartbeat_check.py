@@ -22,13 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check the heartbeat
-  kmsops.fortanix_dsm.heartbeat_check:
-"""
-
-RETURN = r"""
-  can_send:
-    description: Whether there is a usable URL.
-    returned: success
-    type: bool
+# Only for the collection's own tasks
 """

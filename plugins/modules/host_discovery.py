@@ -25,17 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Ask a host about its cluster
-  kmsops.fortanix_dsm.host_discovery:
-"""
-
-RETURN = r"""
-runs_programs:
-  description: Whether the host has run a program.
-  returned: success
-  type: bool
-is_reachable:
-  description: Whether the host has accepted the connection for that program.
-  returned: success
-  type: bool
+# Only for the collection's own tasks
 """

@@ -18,13 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Read a host's SSH host keys
-  kmsops.fortanix_dsm.host_key_query:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

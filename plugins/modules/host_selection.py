@@ -23,8 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Select the cluster
-  kmsops.fortanix_dsm.host_selection:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

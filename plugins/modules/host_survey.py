@@ -51,58 +51,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Look for a program and a file
-  kmsops.fortanix_dsm.host_survey:
-    programs: [sdkms-cluster]
-    files: [/etc/dsm/config.yaml]
-"""
-
-RETURN = r"""
-user_id:
-  description: The user that runs modules.
-  returned: success
-  type: int
-interpreter:
-  description: The Python interpreter that runs modules.
-  returned: success
-  type: str
-programs:
-  description: Whether each program was found.
-  returned: success
-  type: dict
-files:
-  description: Whether each path C(exists), and whether it C(is_open) to all users. Unreadable paths are omitted.
-  returned: success
-  type: dict
-free_bytes:
-  description: The free space on the disk, or null.
-  returned: success
-  type: int
-host_keys:
-  description: The public SSH host keys, one per line.
-  returned: success
-  type: str
-openssh:
-  description: The output of C(ssh -V).
-  returned: success
-  type: str
-version:
-  description: The DSM version.
-  returned: success
-  type: str
-python_failure:
-  description: The error output of O(store_python), if it cannot import paramiko.
-  returned: success
-  type: str
-watched:
-  description: The nodes that the quorum watcher queries. The rest of its configuration may contain a token.
-  returned: success
-  type: list
-  elements: str
-undelivered:
-  description: The number of reports that the quorum watcher has failed to deliver.
-  returned: success
-  type: int
+# Only for the collection's own tasks
 """
 
 from ..module_utils._base import module

@@ -34,8 +34,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check the inventory
-  kmsops.fortanix_dsm.inventory_check:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

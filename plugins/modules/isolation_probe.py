@@ -23,9 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Test whether a host is isolated
-  kmsops.fortanix_dsm.isolation_probe:
-"""
-
-RETURN = r"""
+# Only for the collection's own tasks
 """

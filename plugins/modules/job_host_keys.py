@@ -19,8 +19,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check host keys in AWX
-  kmsops.fortanix_dsm.job_host_keys:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -28,20 +28,5 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Schedule the jobs
-  kmsops.fortanix_dsm.job_schedule:
-  delegate_to: localhost
-"""
-
-RETURN = r"""
-answer:
-  description: Lines that describe the scheduled jobs and the tests that were run.
-  returned: success
-  type: list
-  elements: str
-cautions:
-  description: Lines about manually added jobs and other items that require attention.
-  returned: success
-  type: list
-  elements: str
+# Only for the collection's own tasks
 """

@@ -40,13 +40,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Determine the arguments of a join
-  kmsops.fortanix_dsm.join_plan:
-"""
-
-RETURN = r"""
-node:
-  description: The node's name. The other results are the fields of C(JoinArguments).
-  returned: success
-  type: str
+# Only for the collection's own tasks
 """

@@ -25,13 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Find the recovery kits to delete
-  kmsops.fortanix_dsm.kit_expiry:
-"""
-
-RETURN = r"""
-paths:
-  description: The files to delete, in order.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

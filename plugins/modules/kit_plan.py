@@ -18,13 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan a recovery kit
-  kmsops.fortanix_dsm.kit_plan:
-"""
-
-RETURN = r"""
-request:
-  description: The input of the program that builds the kit, without the secrets.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

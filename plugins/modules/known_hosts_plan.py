@@ -30,17 +30,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Compare the hosts' keys with the known keys
-  kmsops.fortanix_dsm.known_hosts_plan:
-"""
-
-RETURN = r"""
-text:
-  description: The file's contents.
-  returned: success
-  type: str
-differs:
-  description: Whether the file has to be written.
-  returned: success
-  type: bool
+# Only for the collection's own tasks
 """

@@ -31,17 +31,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan a change of data centre labels
-  kmsops.fortanix_dsm.label_plan:
-"""
-
-RETURN = r"""
-plan:
-  description: The plan.
-  returned: success
-  type: dict
-accept:
-  description: The overrides for each single change.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -29,9 +29,5 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Notify the network team
-  kmsops.fortanix_dsm.lenient_command:
-    argv: [/opt/site/notify]
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -25,17 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Find out how the store can log in to a node
-  kmsops.fortanix_dsm.login_query:
-"""
-
-RETURN = r"""
-user:
-  description: The user for the login.
-  returned: success
-  type: str
-routes:
-  description: The possible addresses and ports.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

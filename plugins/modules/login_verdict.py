@@ -26,13 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Judge the test of a new delivery login
-  kmsops.fortanix_dsm.login_verdict:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

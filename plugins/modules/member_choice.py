@@ -23,25 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Select a healthy member
-  kmsops.fortanix_dsm.member_choice:
-"""
-
-RETURN = r"""
-member:
-  description: The member's inventory name, or an empty string.
-  returned: success
-  type: str
-address:
-  description: The member's address.
-  returned: success
-  type: str
-cluster:
-  description: The cluster as the member reports it.
-  returned: success
-  type: dict
-problems:
-  description: Why the other hosts are not healthy members.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -23,13 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Query a possible member of a cluster
-  kmsops.fortanix_dsm.member_query:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -23,13 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Select the next checks
-  kmsops.fortanix_dsm.next_checks:
-"""
-
-RETURN = r"""
-  checks:
-    description: The names of the checks, by host.
-    returned: success
-    type: dict
+# Only for the collection's own tasks
 """

@@ -63,12 +63,12 @@ options:
     type: bool
     default: false
   except_for:
-    description: Endpoints to omit from RV(blocked), each with C(address) and C(port).
+    description: Endpoints to omit from C(blocked), each with C(address) and C(port).
     type: list
     elements: dict
     default: []
   ports:
-    description: RV(ports) of the isolated node, for RV(is_translated).
+    description: C(ports) of the isolated node, for C(is_translated).
     type: dict
   notes:
     description: Notes to write afterwards, as with M(kmsops.fortanix_dsm.node_notes), to save a separate call.
@@ -77,48 +77,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Isolate the node from all but one host
-  kmsops.fortanix_dsm.node_firewall:
-    state: present
-    address: 203.0.113.11
-    checkers: [203.0.113.50]
-"""
-
-RETURN = r"""
-note:
-  description: Warnings about entries in O(allowed), or about a remaining file with saved rules. May be empty.
-  returned: with O(state=present) and O(state=absent)
-  type: str
-other_client:
-  description: >-
-    The source address of the SSH connection, unless it is in O(checkers). This address belongs to a jump host or a
-    gateway.
-  returned: with O(state=present)
-  type: str
-ports:
-  description: The node's C(ssh) and C(api) ports.
-  returned: with O(state=present)
-  type: dict
-seconds_to_confirm:
-  description: How long provisional rules remain in place.
-  returned: with O(state=present)
-  type: int
-blocked:
-  description: The destinations that the node tried to reach but that were blocked.
-  returned: with O(state=absent)
-  type: list
-  elements: str
-  sample: ["192.0.2.7:443/tcp"]
-source:
-  description: The address from which this host connects to the node. Empty if there is no route.
-  returned: with O(state=source)
-  type: str
-is_translated:
-  description: >-
-    Whether this host reaches the node's SSH port directly but not its API, as happens behind network address
-    translation.
-  returned: with O(state=source)
-  type: bool
+# Only for the collection's own tasks
 """
 
 import socket

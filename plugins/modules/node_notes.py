@@ -27,12 +27,8 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Record that the node is isolated
-  kmsops.fortanix_dsm.node_notes:
-    notes: {isolated: ''}
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""
 
 from ..module_utils._base.module import ModuleContext, ModuleOutcome
 from ..module_utils._lifecycle.node_notes import update_notes

@@ -18,13 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Return a node's reported state
-  kmsops.fortanix_dsm.node_report:
-"""
-
-RETURN = r"""
-membership:
-  description: Whether the node belongs to a cluster.
-  returned: success
-  type: str
+# Only for the collection's own tasks
 """

@@ -30,13 +30,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Observe the API
-  kmsops.fortanix_dsm.observe_api:
-"""
-
-RETURN = r"""
-state:
-  description: The overall state of the endpoints, or null if the host could not query them.
-  returned: success
-  type: str
+# Only for the collection's own tasks
 """

@@ -26,8 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Observe a node or the store
-  kmsops.fortanix_dsm.observe_host:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -29,13 +29,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Observe a node
-  kmsops.fortanix_dsm.observe_node:
-"""
-
-RETURN = r"""
-  marker:
-    description: The record of why the node's cluster was created, if any.
-    returned: success
-    type: dict
+# Only for the collection's own tasks
 """

@@ -22,9 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Observe the store that a run does not use
-  kmsops.fortanix_dsm.observe_other_store:
-"""
-
-RETURN = r"""
+# Only for the collection's own tasks
 """

@@ -35,21 +35,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Observe a backup store
-  kmsops.fortanix_dsm.observe_store:
-"""
-
-RETURN = r"""
-  ledger:
-    description: The result of M(kmsops.fortanix_dsm.ledger).
-    returned: success
-    type: dict
-  catalogue:
-    description: The result of M(kmsops.fortanix_dsm.backup_info), if it has run.
-    returned: success
-    type: dict
-  delivered:
-    description: The result of M(kmsops.fortanix_dsm.backup_ship) in check mode, if it has run.
-    returned: success
-    type: dict
+# Only for the collection's own tasks
 """

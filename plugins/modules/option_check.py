@@ -18,8 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check the option names
-  kmsops.fortanix_dsm.option_check:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

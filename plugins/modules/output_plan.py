@@ -22,13 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Decide whether to write ansible.cfg
-  kmsops.fortanix_dsm.output_plan:
-"""
-
-RETURN = r"""
-path:
-  description: The file to write, or an empty string.
-  returned: success
-  type: str
+# Only for the collection's own tasks
 """

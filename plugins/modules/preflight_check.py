@@ -32,14 +32,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check a run's requirements
-  kmsops.fortanix_dsm.preflight_check:
-"""
-
-RETURN = r"""
-  reasons:
-    description: The reasons to refuse the run.
-    returned: success
-    type: list
-    elements: dict
+# Only for the collection's own tasks
 """

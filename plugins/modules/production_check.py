@@ -34,10 +34,10 @@ options:
     description: The result of an earlier call, whose event log is used.
     type: dict
   health:
-    description: The result of M(kmsops.fortanix_dsm.health_info) for RV(probes).
+    description: The result of M(kmsops.fortanix_dsm.health_info) for C(probes).
     type: dict
   identities:
-    description: The results of M(kmsops.fortanix_dsm.cluster_info) for RV(outsiders).
+    description: The results of M(kmsops.fortanix_dsm.cluster_info) for C(outsiders).
     type: dict
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.read_only
@@ -45,19 +45,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Find the production hosts
-  kmsops.fortanix_dsm.production_check:
-"""
-
-RETURN = r"""
-  probes:
-    description: The endpoints of the recorded clusters that must be queried.
-    returned: success
-    type: list
-    elements: dict
-  outsiders:
-    description: The responding hosts outside production that must be identified.
-    returned: success
-    type: list
-    elements: dict
+# Only for the collection's own tasks
 """

@@ -18,8 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Find the site programs
-  kmsops.fortanix_dsm.program_survey:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -18,13 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Simulate which failures a cluster layout survives
-  kmsops.fortanix_dsm.quorum_simulation:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

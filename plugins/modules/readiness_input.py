@@ -24,14 +24,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Collect readiness options
-  kmsops.fortanix_dsm.readiness_input:
-"""
-
-RETURN = r"""
-  dr_nodes:
-    description: The DR nodes that are assessed.
-    returned: success
-    type: list
-    elements: str
+# Only for the collection's own tasks
 """

@@ -19,25 +19,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Query a host for readiness
-  kmsops.fortanix_dsm.readiness_query:
-"""
-
-RETURN = r"""
-  host:
-    description: The queried host.
-    returned: success
-    type: str
-  watcher:
-    description: The C(nodes) that the host's quorum watcher queries, and the number of its C(undelivered) reports.
-    returned: success
-    type: dict
-  python_failure:
-    description: Why the store's Python environment does not work, if it does not.
-    returned: success
-    type: str
-  table:
-    description: A second store's newest backups and held expiries.
-    returned: success
-    type: dict
+# Only for the collection's own tasks
 """

@@ -22,8 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show the readiness verdict
-  kmsops.fortanix_dsm.readiness_result:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -25,21 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Report the state of the record of a rehearsal or recovery
-  kmsops.fortanix_dsm.record_check:
-"""
-
-RETURN = r"""
-open_id:
-  description: The ID of the record, unless it is missing or has ended.
-  returned: success
-  type: str
-has_ended:
-  description: Whether the record has ended.
-  returned: success
-  type: bool
-problems:
-  description: Why the store has no record.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -40,13 +40,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Summarise a rehearsal or recovery for its record
-  kmsops.fortanix_dsm.record_result:
-"""
-
-RETURN = r"""
-proved:
-  description: What the run has proved.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -85,50 +85,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Restrict the account before creating it
-  kmsops.fortanix_dsm.recovery_account:
-    state: restricted
-    scp:
-      server_ip: 203.0.113.50
-      username: dsmbackup
-      password: "{{ vault_dsm_recovery_scp_password }}"
-      path: /home/dsmbackup/recovery
-"""
-
-RETURN = r"""
-steps:
-  description: The steps that were outstanding before this call.
-  returned: with O(state=restricted)
-  type: list
-  elements: str
-exists:
-  description: Whether the account exists.
-  returned: with O(state=restricted)
-  type: bool
-is_sftp_only:
-  description: Whether the rule rejects the legacy C(scp) protocol used before OpenSSH 9.
-  returned: with O(state=restricted)
-  type: bool
-has_ageing:
-  description: Whether the account's password has a maximum age.
-  returned: with O(state=restricted)
-  type: bool
-rule_file:
-  description: The file to which the missing rule is added. Empty if no rule is missing.
-  returned: with O(state=restricted)
-  type: str
-replacements:
-  description: >-
-    The items that V(present) has replaced or removed in an existing account. With V(restricted), the items that it
-    would replace or remove.
-  returned: unless O(state=withdrawn)
-  type: list
-  elements: str
-risks:
-  description: Risks that only an administrator can remove, such as an account expiry date.
-  returned: unless O(state=withdrawn)
-  type: list
-  elements: str
+# Only for the collection's own tasks
 """
 
 import typing as t

@@ -28,17 +28,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Collect the findings of the steps that redirect clients
-  kmsops.fortanix_dsm.redirect_findings:
-"""
-
-RETURN = r"""
-by_step:
-  description: The findings, by step.
-  returned: success
-  type: dict
-recorded:
-  description: The findings for the rehearsal's record.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

@@ -32,13 +32,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Describe a manual redirection
-  kmsops.fortanix_dsm.redirect_request:
-"""
-
-RETURN = r"""
-change:
-  description: The instruction for the operator.
-  returned: success
-  type: str
+# Only for the collection's own tasks
 """

@@ -25,13 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan a rehearsal's test of the redirection
-  kmsops.fortanix_dsm.redirection_trial:
-"""
-
-RETURN = r"""
-site_steps:
-  description: The task files to run in check mode.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -45,25 +45,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Stop if the next step is refused
-  kmsops.fortanix_dsm.refuse:
-    reasons: "{{ carry_out_plan.refusals }}"
-"""
-
-RETURN = r"""
-msg:
-  description: The notes and the reasons.
-  returned: always
-  type: str
-reasons:
-  description: The reasons as data, for the summary of the run.
-  returned: always
-  type: list
-  elements: dict
-is_refusal:
-  description: Whether the task and all the failures that it passes on are refusals.
-  returned: always
-  type: bool
+# Only for the collection's own tasks
 """
 
 from ..module_utils._base.module import refuse_without_action, run_module

@@ -27,13 +27,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan a rehearsal
-  kmsops.fortanix_dsm.rehearsal_plan:
-"""
-
-RETURN = r"""
-other_hosts:
-  description: The other hosts that the rehearsal may wipe.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -26,19 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show the rejoined nodes
-  kmsops.fortanix_dsm.rejoin_result:
-"""
-
-RETURN = r"""
-  missing:
-    description: The name of each node that has not rejoined, and why.
-    returned: success
-    type: list
-    elements: dict
-  reasons:
-    description: The reasons to fail.
-    returned: success
-    type: list
-    elements: dict
+# Only for the collection's own tasks
 """

@@ -22,13 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan a replication
-  kmsops.fortanix_dsm.replication_plan:
-"""
-
-RETURN = r"""
-is_predictable:
-  description: False in check mode if a real run would first set up the store.
-  returned: success
-  type: bool
+# Only for the collection's own tasks
 """

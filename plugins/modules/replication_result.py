@@ -25,13 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show the result of a replication
-  kmsops.fortanix_dsm.replication_result:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

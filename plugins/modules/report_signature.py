@@ -32,11 +32,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Sign the report
-  kmsops.fortanix_dsm.report_signature:
-    store: /srv/dsm-store
-    cluster_id: "{{ drill.cluster.id }}"
-    checksums: "{{ page.checksums }}"
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

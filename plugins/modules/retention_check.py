@@ -22,13 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check the settings of a deletion
-  kmsops.fortanix_dsm.retention_check:
-"""
-
-RETURN = r"""
-lacks_versions:
-  description: Whether production could report a DSM version that the event log lacks.
-  returned: success
-  type: bool
+# Only for the collection's own tasks
 """

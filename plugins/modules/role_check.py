@@ -37,24 +37,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check how the role is called
-  kmsops.fortanix_dsm.role_check:
-    role: backup_prune
-"""
-
-RETURN = r"""
-is_preview:
-  description: Whether C(--check) or the C(check_mode) keyword applies to this call.
-  returned: always
-  type: bool
-reuse_seconds:
-  description: The maximum age of the earlier reports from hosts that this call may reuse.
-  returned: always
-  type: int
-msg:
-  description: The reasons for the refusal, or the warnings.
-  returned: if there are any
-  type: str
+# Only for the collection's own tasks
 """
 
 from ..module_utils._base.module import refuse_without_action, run_module

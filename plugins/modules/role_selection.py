@@ -22,22 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Select a role's cluster
-  kmsops.fortanix_dsm.role_selection:
-"""
-
-RETURN = r"""
-  reasons:
-    description: The reasons why the hosts that call the role must fail.
-    returned: success
-    type: list
-    elements: dict
-  store:
-    description: The backup store that the role uses.
-    returned: success
-    type: str
-  reads_event_log:
-    description: Whether the role compares the inventory with the event log.
-    returned: success
-    type: bool
+# Only for the collection's own tasks
 """

@@ -33,13 +33,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Read the settings for a call of the carry_out role
-  kmsops.fortanix_dsm.role_settings:
-"""
-
-RETURN = r"""
-nodes:
-  description: The nodes to query. The other results are the fields of C(RoleSettings).
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

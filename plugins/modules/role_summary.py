@@ -19,8 +19,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show the result and the next step
-  kmsops.fortanix_dsm.role_summary:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

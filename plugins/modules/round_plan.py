@@ -31,17 +31,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan the next round of the carry_out role
-  kmsops.fortanix_dsm.round_plan:
-"""
-
-RETURN = r"""
-round:
-  description: The task files of the next round.
-  returned: success
-  type: dict
-step:
-  description: The values for the file of the first step.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

@@ -26,17 +26,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Choose the route from the store to a node
-  kmsops.fortanix_dsm.route_choice:
-"""
-
-RETURN = r"""
-address:
-  description: The address to connect to.
-  returned: success
-  type: str
-port:
-  description: The port to connect to.
-  returned: success
-  type: str
+# Only for the collection's own tasks
 """

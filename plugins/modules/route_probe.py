@@ -22,13 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check that the controller can reach a member's API
-  kmsops.fortanix_dsm.route_probe:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -18,14 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Judge the setup
-  kmsops.fortanix_dsm.setup_report:
-"""
-
-RETURN = r"""
-  reasons:
-    description: The problems that block the setup.
-    returned: success
-    type: list
-    elements: dict
+# Only for the collection's own tasks
 """

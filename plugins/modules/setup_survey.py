@@ -18,22 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Survey a host for setup
-  kmsops.fortanix_dsm.setup_survey:
-"""
-
-RETURN = r"""
-  tests:
-    description: The other tests that the host needs, out of V(route), V(pipelining) and V(store).
-    returned: success
-    type: list
-    elements: str
-  isolate_host:
-    description: The host that runs the commands that isolate nodes.
-    returned: success
-    type: str
-  api_host:
-    description: The host that queries the API.
-    returned: success
-    type: str
+# Only for the collection's own tasks
 """

@@ -56,21 +56,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan a shipment
-  kmsops.fortanix_dsm.shipment_plan:
-"""
-
-RETURN = r"""
-member:
-  description: A healthy member, or an empty string.
-  returned: success
-  type: str
-needs_preparation:
-  description: Whether any task has to run before the checksums and the transfer.
-  returned: success
-  type: bool
-hashing_hosts:
-  description: The delivery hosts that compute checksums.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

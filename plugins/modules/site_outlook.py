@@ -34,17 +34,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Find the site's next step
-  kmsops.fortanix_dsm.site_outlook:
-"""
-
-RETURN = r"""
-  fields:
-    description: The fields for the summary.
-    returned: success
-    type: dict
-  awaits_backup:
-    description: Whether a new backup would change the next step.
-    returned: success
-    type: bool
+# Only for the collection's own tasks
 """

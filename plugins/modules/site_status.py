@@ -25,13 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Assess the observed site
-  kmsops.fortanix_dsm.site_status:
-"""
-
-RETURN = r"""
-  failures:
-    description: The results of the plans that could not be made, by standby node.
-    returned: success
-    type: dict
+# Only for the collection's own tasks
 """

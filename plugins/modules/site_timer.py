@@ -22,9 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Time one of the site's task files
-  kmsops.fortanix_dsm.site_timer:
-"""
-
-RETURN = r"""
+# Only for the collection's own tasks
 """

@@ -26,7 +26,7 @@ options:
     description:
       - The file lists of the backups to delete, from M(kmsops.fortanix_dsm.backup_info) with their IDs in
         C(deliveries). Other backups are not reported, but still count towards O(keep).
-      - Without this option, nothing is deleted, and the module returns RV(batches).
+      - Without this option, nothing is deleted, and the module returns C(batches).
     type: json
   host:
     description: Address of this host, as in O(kmsops.fortanix_dsm.backup_ship#module:sources[].host).
@@ -53,43 +53,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: List the backups in the store
-  kmsops.fortanix_dsm.backup_info:
-    store: /srv/dsm-store
-    deliveries: []
-  delegate_to: oor-store
-  register: catalogue
-
-- name: Find the backups that may be deleted from the delivery host
-  kmsops.fortanix_dsm.source_clean:
-    backups: "{{ catalogue.packed }}"
-    host: 192.0.2.50
-    root: /home/dsmbackup/backup
-    older_than: 7d
-"""
-
-RETURN = r"""
-removed:
-  description:
-    - IDs of the backups that were deleted here (in check mode, would be deleted).
-    - If the module fails, this list, RV(freed) and RV(stays) are in C(details).
-  returned: success
-  type: list
-  elements: str
-batches:
-  description: Lists of the IDs of the backups that are still here, and may be deleted if their files match.
-  returned: files is not set
-  type: list
-  elements: list
-freed:
-  description: Freed space in bytes.
-  returned: success
-  type: int
-stays:
-  description: Delivered backups that were kept, with all reasons. A backup that could not be deleted may be incomplete.
-  returned: success
-  type: list
-  elements: dict
+# Only for the collection's own tasks
 """
 
 import json

@@ -49,33 +49,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Hash delivered backups on the delivery host
-  kmsops.fortanix_dsm.source_hash:
-    files:
-      - path: /home/dsmbackup/backup/backup_7.tar.gz
-        size: 1073741824
-        mtime: 1763769600
-  delegate_to: fra-landing
-  register: hashed
-"""
-
-RETURN = r"""
-hashes:
-  description: The SHA-256 (hex) of each file, keyed by path.
-  returned: success
-  type: dict
-  sample: {}
-unhashed:
-  description: Files without a hash, each with path, code and message.
-  returned: success
-  type: list
-  elements: dict
-  sample: []
-bytes:
-  description: Number of bytes that were read.
-  returned: success
-  type: int
-  sample: 1073741824
+# Only for the collection's own tasks
 """
 
 import os

@@ -36,27 +36,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Query production's nodes
-  kmsops.fortanix_dsm.status_probe:
-"""
-
-RETURN = r"""
-  probe:
-    description: The result of M(kmsops.fortanix_dsm.health_info).
-    returned: success
-    type: dict
-  host:
-    description: The host that has made the first query.
-    returned: success
-    type: str
-  uncertain:
-    description: The nodes to query again.
-    returned: success
-    type: list
-    elements: str
-  checkers:
-    description: The hosts that repeat the query.
-    returned: success
-    type: list
-    elements: str
+# Only for the collection's own tasks
 """

@@ -32,17 +32,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Show a cluster's state
-  kmsops.fortanix_dsm.status_report:
-"""
-
-RETURN = r"""
-  found:
-    description: The cluster's state.
-    returned: success
-    type: dict
-  fields:
-    description: The fields for the summary.
-    returned: success
-    type: dict
+# Only for the collection's own tasks
 """

@@ -31,13 +31,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Explain the failure of one of the site's commands or task files
-  kmsops.fortanix_dsm.step_failure:
-"""
-
-RETURN = r"""
-reasons:
-  description: For a rehearsal's test of the redirection, the reasons to fail after recording it.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -58,19 +58,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Grant the store access
-  kmsops.fortanix_dsm.store_access:
-    state: present
-    user: administrator
-    public_key: ssh-ed25519 AAAA
-    staging: /var/lib/kmsops-staging
-"""
-
-RETURN = r"""
-host_keys:
-  description: All of the node's public SSH host keys, one per line, because sshd chooses which key to present.
-  returned: success
-  type: str
+# Only for the collection's own tasks
 """
 
 import contextlib

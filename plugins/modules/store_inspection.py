@@ -23,17 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Inspect a backup store's host
-  kmsops.fortanix_dsm.store_inspection:
-"""
-
-RETURN = r"""
-public_key:
-  description: The store's public SSH key, or an empty string.
-  returned: success
-  type: str
-remote_sources:
-  description: The sources that the store reads by SSH.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -25,21 +25,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan the setup of a backup store
-  kmsops.fortanix_dsm.store_plan:
-"""
-
-RETURN = r"""
-steps:
-  description: The remaining steps.
-  returned: success
-  type: list
-reasons:
-  description: The reasons that block the steps.
-  returned: success
-  type: list
-is_settled:
-  description: Whether there is nothing to check, change or report. The module has then shown that.
-  returned: success
-  type: bool
+# Only for the collection's own tasks
 """

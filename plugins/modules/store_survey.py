@@ -22,8 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Survey a backup store
-  kmsops.fortanix_dsm.store_survey:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -18,8 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Fail if tags skip all tasks
-  kmsops.fortanix_dsm.tag_check:
+# Only for the collection's own tasks
 """
-
-RETURN = r""""""

@@ -23,13 +23,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Pass on the failure of a transfer
-  kmsops.fortanix_dsm.transfer_failure:
-"""
-
-RETURN = r"""
-messages:
-  description: The messages for the summary.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -22,17 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan the transfer of a shipment
-  kmsops.fortanix_dsm.transfer_plan:
-"""
-
-RETURN = r"""
-is_predictable:
-  description: False in check mode if a real run would first set up the store or start a backup.
-  returned: success
-  type: bool
-unhashed:
-  description: A message for each delivery host that has not returned all checksums.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

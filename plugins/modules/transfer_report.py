@@ -22,21 +22,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Judge the outcome of a transfer
-  kmsops.fortanix_dsm.transfer_report:
-"""
-
-RETURN = r"""
-verification:
-  description: Options of M(kmsops.fortanix_dsm.backup_verify).
-  returned: success
-  type: dict
-requested:
-  description: The backup that the shipment has started.
-  returned: success
-  type: str
-is_unfinished:
-  description: Whether the shipment must fail or take another backup.
-  returned: success
-  type: bool
+# Only for the collection's own tasks
 """

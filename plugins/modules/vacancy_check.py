@@ -18,9 +18,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check that a host has no cluster
-  kmsops.fortanix_dsm.vacancy_check:
-"""
-
-RETURN = r"""
+# Only for the collection's own tasks
 """

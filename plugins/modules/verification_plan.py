@@ -29,13 +29,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Select the checks of a verification
-  kmsops.fortanix_dsm.verification_plan:
-"""
-
-RETURN = r"""
-require:
-  description: The parts that each backup must have. The other options are returned if they are set.
-  returned: success
-  type: list
+# Only for the collection's own tasks
 """

@@ -30,17 +30,5 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Plan the quorum watcher
-  kmsops.fortanix_dsm.watcher_plan:
-"""
-
-RETURN = r"""
-is_wanted:
-  description: Whether to install the watcher, rather than remove it.
-  returned: success
-  type: bool
-config:
-  description: The configuration, without the notification command.
-  returned: success
-  type: dict
+# Only for the collection's own tasks
 """

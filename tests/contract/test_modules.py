@@ -14,7 +14,18 @@ import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from copies_world import ClusterCopies
-from module_docs import BASE_RETURNS, COLLECTION, MODULES, ROOT, action_groups, documents, led_to, lines_of_code, source
+from module_docs import (
+    BASE_RETURNS,
+    COLLECTION,
+    MODULES,
+    ROOT,
+    action_groups,
+    documents,
+    is_private,
+    led_to,
+    lines_of_code,
+    source,
+)
 from module_run import constructed
 from worlds import WORLDS as OTHER_WORLDS
 from worlds import CanaryWritten, World
@@ -23,6 +34,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import duration_settings
 
 WORLDS = [*OTHER_WORLDS, ClusterCopies]
+#: Only these modules document examples and return values.
+PUBLIC_MODULES = [name for name in MODULES if not is_private(name)]
 SECRET_NAME = re.compile(r"(^|_)(password|passphrase|secret|secrets|api_key|token|secret_settings)$")
 ATTRIBUTES = {"check_mode", "diff_mode", "idempotent", "action_group"}
 
@@ -135,6 +148,7 @@ def test_the_list_of_ansible_doc_shows_the_whole_description(name: str) -> None:
     assert len(documents()[name]["doc"]["short_description"]) <= room
 
 
+@pytest.mark.parametrize("name", PUBLIC_MODULES)
 def test_examples_could_be_run(name: str) -> None:
     tasks = yaml.safe_load(documents()[name]["examples"])
     ours = [task for task in tasks if f"{COLLECTION}.{name}" in task]
@@ -169,6 +183,7 @@ def test_source_is_ascii_and_names_neither_the_lab_nor_the_stand_in(name: str) -
     assert not re.search(r"\blab\b|[Ss]tand-in\b", text)
 
 
+@pytest.mark.parametrize("name", PUBLIC_MODULES)
 def test_returns_are_described(name: str) -> None:
     for key, described in (documents()[name]["return"] or {}).items():
         assert described.get("description") and described.get("type") and described.get("returned"), key
@@ -243,6 +258,10 @@ def test_the_difference_is_what_before_and_after_say(world: World) -> None:
 
 def test_returns_are_what_is_documented(world: World) -> None:
     result = world.call().result
+    if is_private(world.module):
+        assert result.keys().isdisjoint(("skipped", "results", "unreachable", "exception")), "Ansible reads such keys"
+        assert set(result) & {"path", "dest"} == set(), "Ansible adds to results with such a key by itself"
+        return
     documented = documents()[world.module]["return"] or {}
     always = {key for key, described in documented.items() if described["returned"] in ("success", "always")}
     assert always - set(result) == set(), "documented, but not returned"

@@ -71,25 +71,22 @@ refusal cannot be overridden in that situation.
 """
 
 
-def sections() -> dict[str, dict[str, str]]:
-    """Return the sentence of each code, by the heading under which it stands."""
+def sections() -> dict[str, list[str]]:
+    """Return all codes, by heading."""
     return dict(yaml.safe_load(TABLE.read_text(encoding="utf-8")))
 
 
-def remedies() -> dict[str, dict[str, str | None]]:
-    """Return the codes that the page lists, by heading. Each has advice, or ``None`` if its message is enough."""
+def remedies() -> dict[str, dict[str, str]]:
+    """Return the explanation of each code that the page lists, by heading."""
     return dict(yaml.safe_load(REMEDIES.read_text(encoding="utf-8")))
 
 
 def page() -> str:
-    """Return the text of docs/reference/codes.md. A row has the code's meaning, followed by any advice."""
+    """Return the text of docs/reference/codes.md."""
     lines = [_HEAD.format(licence="SPDX-License-Identifier").rstrip()]
-    meanings = {code: sentence for rows in sections().values() for code, sentence in rows.items()}
     for heading, rows in remedies().items():
         lines += ["", f"## {heading}", "", "| Code | Explanation |", "|---|---|"]
-        for code, advice in sorted(rows.items()):
-            explanation = f"{meanings.pop(code)} {advice}" if advice else meanings.pop(code)
-            lines.append(f"| `{code}` | {explanation} |")
+        lines += [f"| `{code}` | {explanation} |" for code, explanation in sorted(rows.items())]
     return "\n".join(lines) + "\n"
 
 

@@ -69,6 +69,11 @@ def source(name: str) -> str:
     return (ROOT / "plugins" / "modules" / f"{name}.py").read_text()
 
 
+def is_private(name: str) -> bool:
+    """Whether a module is only for the collection's own tasks."""
+    return "\nshort_description: (Private)" in source(name)
+
+
 def lines_of_code(name: str) -> int:
     """Lines that are neither blank, comment, import, docstring nor one of the three documentation strings."""
     text = source(name)

@@ -24,7 +24,7 @@ PLANNER = code_table.ROOT / "plugins" / "plugin_utils" / "_plan"
 
 def list_codes() -> set[str]:
     """Return the codes in the functions that refuse, and those of plans that the planner has anywhere else."""
-    of_plans = code_table.sections()["Plans"].keys()
+    of_plans = set(code_table.sections()["Plans"])
     codes: set[str] = set()
     for file, function in _list_functions():
         own = set(code_table.find_in_python(function))

@@ -29,7 +29,7 @@ from .running_task import Data
 class JobResult:
     """The outcome of a job. A job that refuses shows no messages."""
 
-    #: The values in the module's ``RETURN``
+    #: The values that the task returns
     values: t.Mapping[str, object] = field(default_factory=dict)
     #: What to print and to add to the summary, as the ``show`` module does
     messages: t.Sequence[TaskMessage] = ()

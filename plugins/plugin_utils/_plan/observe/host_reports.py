@@ -4,7 +4,7 @@
 
 """Types for the module results that the planner reads, limited to the values that it uses. No side effects.
 
-Each module's ``RETURN`` documents the values. Some are missing from failed results and from older releases.
+A public module's ``RETURN`` documents its values. Some values are missing from failed results and from older releases.
 """
 
 from __future__ import annotations
