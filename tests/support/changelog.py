@@ -12,13 +12,14 @@ import yaml
 #: heading in CHANGELOG.md -> section of antsibull-changelog
 SECTIONS = {
     "Before you upgrade": "breaking_changes",
-    "If this applies to your site": "breaking_changes",
     "Changed": "major_changes",
     "Added": "minor_changes",
     "Security": "security_fixes",
     "Fixed": "bugfixes",
     "Removed names": "removed_features",
 }
+#: The last release that CHANGELOG.md no longer describes
+_ANCESTOR = "0.7.0"
 _HEAD = """\
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # {licence}: GPL-3.0-or-later
@@ -33,7 +34,9 @@ def as_yaml(markdown: str) -> str:
         version: {"release_date": date, "changes": _changes(text)}
         for version, date, text in zip(parts[::3], parts[1::3], parts[2::3], strict=False)
     }
-    document = yaml.dump({"ancestor": None, "releases": releases}, Dumper=_Indented, explicit_start=True, width=120)
+    document = yaml.dump(
+        {"ancestor": _ANCESTOR, "releases": releases}, Dumper=_Indented, explicit_start=True, width=120
+    )
     return _HEAD.format(licence="SPDX-License-Identifier") + str(document)
 
 
