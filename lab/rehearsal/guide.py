@@ -165,10 +165,13 @@ class Inventory:
             "encrypt_string",
             f"--vault-password-file={self.password_file}",
         ]
+        # ansible-core imports a class that its cryptography library has deprecated.
+        environment = {**os.environ, "PYTHONWARNINGS": "ignore:DSA is deprecated"}
         with open(self.vault_file, "a", encoding="utf-8") as vault:
             for name, secret in names.items():
                 pasted = f"{known[secret]}\n"  # the page says to press Enter
-                subprocess.run([*argv, f"--stdin-name={name}"], input=pasted, stdout=vault, text=True, check=True)
+                named = [*argv, f"--stdin-name={name}"]
+                subprocess.run(named, input=pasted, stdout=vault, env=environment, text=True, check=True)
         owner = self.directory.stat()
         os.chown(self.vault_file, owner.st_uid, owner.st_gid)
 

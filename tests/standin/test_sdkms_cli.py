@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The vendor's command line client works with the stand-in, so the stand-in speaks the vendor's API.
 
-The client has its own requirements, so ``make system-units`` installs it in ``build/sdkms-cli``.
+The client has its own requirements, so ``make tool-tests`` installs it in ``build/sdkms-cli``.
 """
 
 from __future__ import annotations
