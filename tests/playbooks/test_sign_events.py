@@ -232,3 +232,6 @@ def test_the_printed_commands_verify_a_site_and_detect_a_forged_rehearsal(site: 
     done = run_printed_commands(site, "2020-01-01", "2100-01-01")
     assert done.returncode == 1 and done.stdout.count("WRONG") == 1, done.stdout + done.stderr
     assert f"WRONG: {forged.name}: the event log does not contain this rehearsal" in done.stdout
+    forged.unlink()
+    record.write_text(record.read_text("utf-8").replace('"operator":"', '"operator":"not '), "utf-8")
+    assert f"WRONG: {record.name}: changed after it" in run_printed_commands(site, "2020-01-01", "2100-01-01").stdout

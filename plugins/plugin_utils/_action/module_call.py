@@ -116,6 +116,7 @@ class ModuleCall:
             ModuleKind.USES_CANARY: self._use_canary,
             ModuleKind.COUNTS_COPIES: self._count_copies,
             ModuleKind.SIGNS: self._use_evidence,
+            ModuleKind.WRITES_RECORD: self._write_record,
             ModuleKind.UNRELATED: self._call,
         }
         if self._options.waits_for_site:
@@ -323,6 +324,14 @@ class ModuleCall:
         if self._arguments.get("state", "read") == "read" and not self._is_preview:
             Signer(self._task).sign()
         return self._change_store()
+
+    def _write_record(self) -> Data:
+        result = self._change_store()
+        record = result.get("drill") or {}
+        is_passed_rehearsal = record.get("scenario") == "rehearsal" and record.get("result") == "passed"
+        if is_passed_rehearsal and not self._is_preview:
+            Signer(self._task, self._options.python).sign_record(str(self._arguments["store"]), record)
+        return result
 
     def _ship(self) -> Data:
         if not self._is_preview:

@@ -36,6 +36,8 @@ class ModuleKind(enum.Enum):
     SHIPS = enum.auto()
     #: Like CHANGES_STORE, but the controller first signs the events that this run has left unsigned.
     SIGNS = enum.auto()
+    #: Like CHANGES_STORE, but the controller then signs the record of a passed rehearsal.
+    WRITES_RECORD = enum.auto()
     #: Like UNRELATED, but the controller finds its own address without a call.
     USES_FIREWALL = enum.auto()
     #: Lists the backups of a store. The list is kept.
@@ -97,7 +99,7 @@ MODULES = {
     "cluster_wait_for": ModuleHandling(ModuleKind.CHANGES_CLUSTER, OWN_API, vendor_seconds="elapsed"),
     "datacenter_label": ModuleHandling(ModuleKind.CHANGES_CLUSTER, CLUSTER),
     "delivery_trial": ModuleHandling(ModuleKind.CHANGES_STORE),
-    "drill": ModuleHandling(ModuleKind.CHANGES_STORE, recorded_failure="problem"),
+    "drill": ModuleHandling(ModuleKind.WRITES_RECORD, recorded_failure="problem"),
     "evidence": ModuleHandling(ModuleKind.SIGNS),
     "generation_label": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "health_info": ModuleHandling(ModuleKind.PROBES, APPLIANCE),

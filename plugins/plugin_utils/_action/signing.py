@@ -25,6 +25,7 @@ from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
 from ...module_utils._base.errors import DsmError
+from ...module_utils._base.parsers.json_documents import hash_json
 from ...module_utils._base.problems import Problem, format_problem
 from ...module_utils._base.process.runner import Runner
 from ...module_utils._base.recorded_events import RecordedEvents
@@ -68,6 +69,10 @@ class Signer:
 
     def sign_reports(self, store: str, cluster_id: str, checksums: t.Mapping[str, str]) -> None:
         self.sign(SigningRequest(store=store, cluster_id=cluster_id, checksums=dict(checksums)))
+
+    def sign_record(self, store: str, record: Data) -> None:
+        """Sign a rehearsal's record under its path in the store, where anyone with write access could change it."""
+        self.sign_reports(store, record["cluster"]["id"], {f"drills/{record['id']}.json": hash_json(record)})
 
     def sign(self, *requests: SigningRequest) -> None:
         """Sign these requests and any that are still queued.

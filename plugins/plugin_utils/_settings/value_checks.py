@@ -156,6 +156,12 @@ def _check_history_counts(name: str, value: t.Any) -> list[Problem]:
     ]
 
 
+def _check_private_key_path(name: str, value: t.Any) -> list[Problem]:
+    if str(value).endswith(".pub"):
+        return [_build_mistake(name, "is a public key", "set it to the private key, whose name lacks .pub")]
+    return []
+
+
 def _check_reference_hosts(_name: str, value: t.Any) -> list[Problem]:
     if isinstance(value, str):
         return watch_rules.check_reference_hosts([value])
@@ -301,6 +307,7 @@ FORMAT_CHECKS: dict[Check, t.Callable[[str, t.Any], list[Problem]]] = {
     ),
     Check.HISTORY_COUNTS: _check_history_counts,
     Check.METRICS_PATH: lambda name, value: watch_rules.check_metrics_path(name, str(value)),
+    Check.PRIVATE_KEY_PATH: _check_private_key_path,
     Check.REFERENCE_HOSTS: _check_reference_hosts,
     Check.REPORT_KINDS: lambda _name, value: watch_rules.check_report_kinds(names.parse_name_list(value)),
     Check.SCENARIO: lambda _name, value: scenarios.check_scenario(value),

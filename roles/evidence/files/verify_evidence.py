@@ -10,8 +10,8 @@ DIRECTORY  copy of the cluster's directory in the store, with ledger.jsonl, evid
 KEYS       public keys (*.pub) of the operators who run the rehearsals. Obtain them directly, not with the evidence.
 REPORT     reports to verify. Without a report, a truncated log cannot be detected.
 
-Exit code: 0 everything is signed, 3 intact but some events are not signed, 4 intact but a report is not signed,
-1 verification failed, 2 usage error.
+Exit code: 0 everything is signed, 3 intact but some events or records are not signed,
+4 intact but a report is not signed, 1 verification failed, 2 usage error.
 """
 
 from __future__ import annotations
@@ -33,6 +33,9 @@ Statement = t.Dict[str, t.Any]
 DAMAGE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 #: Seconds by which an event may lie outside its rehearsal, because the store's clock may be corrected meanwhile
 TOLERANCE = 300
+TIME_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
+#: The beginning of a record's name in a statement
+RECORDS = "drills/"
 
 
 class KeyCheck(t.NamedTuple):
@@ -44,8 +47,9 @@ class KeyCheck(t.NamedTuple):
 
 
 class Rehearsal(t.NamedTuple):
-    """The record of a passed rehearsal."""
+    """The record of a passed rehearsal. Signed records sort first, so that a copy cannot take their events."""
 
+    is_unsigned: bool
     ended: int
     began: int
     node: str
@@ -53,7 +57,7 @@ class Rehearsal(t.NamedTuple):
 
 
 def parse_time(text: str) -> int:
-    return calendar.timegm(time.strptime(text, "%Y-%m-%dT%H:%M:%SZ"))
+    return calendar.timegm(time.strptime(text, TIME_FORMAT))
 
 
 def canonical(value: object) -> bytes:
@@ -163,21 +167,38 @@ def read_report(path: str, good: list[Statement], problems: list[str]) -> bool:
     return False
 
 
-def read_rehearsals(directory: str, problems: list[str]) -> list[Rehearsal]:
+def list_signed_records(good: list[Statement]) -> dict[str, set[str]]:
+    """Return the checksums of each record's signed versions, by the name of its file."""
+    signed: dict[str, set[str]] = {}
+    for statement in good:
+        for path, checksum in statement["reports"].items():
+            if path.startswith(RECORDS):
+                signed.setdefault(path[len(RECORDS) :], set()).add(checksum)
+    return signed
+
+
+def read_rehearsals(directory: str, signed: dict[str, set[str]], problems: list[str]) -> list[Rehearsal]:
     """Return the passed rehearsals. A recovery continues without the event log, so its record is not compared."""
     passed = []
-    for name in list_documents(directory):
+    names = list_documents(directory)
+    # An auditor who verifies only reports needs no records.
+    if os.path.isdir(directory):
+        problems += [f"{name}: this signed record is missing" for name in sorted(signed.keys() - set(names))]
+    for name in names:
         with open(os.path.join(directory, name), "rb") as file:
             data = file.read()
         try:
             record = json.loads(data)
+            if name in signed and hashlib.sha256(canonical(record)).hexdigest() not in signed[name]:
+                problems.append(f"{name}: changed after it was signed")
+                continue
             has_generated_name = name.startswith(("drill", "recovery-"))
             is_rehearsal = name.startswith("drill") if has_generated_name else record["scenario"] == "rehearsal"
             if record["result"] == "passed" and is_rehearsal:
                 # If the clock was set back, a step may be dated after the end or before the beginning.
                 moments = [record["began"], record["ended"], *(step["began"] for step in record["steps"])]
                 times = [parse_time(moment) for moment in moments]
-                passed.append(Rehearsal(max(times), min(times), record["node"].lower(), name))
+                passed.append(Rehearsal(name not in signed, max(times), min(times), record["node"].lower(), name))
         except DAMAGE:
             problems.append(f"{name}: this record is damaged")
     return passed
@@ -195,6 +216,9 @@ def confirm_rehearsals(passed: list[Rehearsal], checks: list[KeyCheck], signed: 
         unused.remove(check)
         doubt = "" if check.number in signed else ", which is not signed"
         print(f"{rehearsal.name}: passed, according to event {check.number}{doubt}")
+        if rehearsal.is_unsigned:
+            checked = time.strftime(TIME_FORMAT, time.gmtime(check.time))
+            print(f"  This record is not signed. The log confirms only a key check on its node at {checked}.")
 
 
 def main(directory: str, key_file: str, *reports: str) -> int:
@@ -205,7 +229,8 @@ def main(directory: str, key_file: str, *reports: str) -> int:
     good = read_signatures(os.path.join(directory, "evidence"), keys, events, problems)
     unsigned = [path for path in reports if read_report(path, good, problems)]
     signed = {number for one in good for first, last in one["written"] for number in range(first, last + 1)}
-    confirm_rehearsals(read_rehearsals(os.path.join(directory, "drills"), problems), checks, signed, problems)
+    rehearsals = read_rehearsals(os.path.join(directory, "drills"), list_signed_records(good), problems)
+    confirm_rehearsals(rehearsals, checks, signed, problems)
     others = [f"  {number} {one[1]}" for number, one in enumerate(events, 1) if number not in signed]
     print(f"{len(events)} events, {len(events) - len(others)} signed by the run that recorded them")
     if others:
@@ -217,7 +242,7 @@ def main(directory: str, key_file: str, *reports: str) -> int:
     results = (
         (problems, "FAILED", 1),
         (unsigned, "NOT SIGNED", 4),
-        (others, "INTACT, but not all is signed", 3),
+        (others or any(one.is_unsigned for one in rehearsals), "INTACT, but not all is signed", 3),
         (True, "INTACT", 0),
     )
     result, code = next((result, code) for found, result, code in results if found)

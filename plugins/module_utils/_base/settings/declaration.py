@@ -148,6 +148,7 @@ class Check(enum.Enum):
     FIREWALL_DESTINATIONS = enum.auto()
     HISTORY_COUNTS = enum.auto()
     METRICS_PATH = enum.auto()
+    PRIVATE_KEY_PATH = enum.auto()
     REFERENCE_HOSTS = enum.auto()
     REPORT_KINDS = enum.auto()
     SCENARIO = enum.auto()

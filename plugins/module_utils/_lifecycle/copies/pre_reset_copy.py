@@ -222,7 +222,7 @@ class DatabaseKeeper:
                 return None
             database_copy.require_free_space(files, self._place, terms.may_link, may_write=not self._context.check_mode)
             if earlier:
-                notes += (f"if a wipe was interrupted, {earlier[0].path} is more complete",)
+                notes += (f"{earlier[0].path} is an older copy. Prefer it only if a wipe was interrupted",)
             path = kept_copies.choose_new_copy_path(self._place, fingerprint, self._latest)
             wanted = KeptCopy(path, fingerprint, self._source, format_utc_time(self._latest), until, notes=notes)
             wanted = wanted._replace(last_backup=terms.last_backup)

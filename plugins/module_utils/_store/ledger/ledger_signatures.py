@@ -140,6 +140,12 @@ def sign_statement(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -
             "EVIDENCE_KEY_MISSING",
             "Set dsm_evidence_key to the path of an SSH private key on the controller.",
         )
+    if key.endswith(".pub"):
+        raise Refused(
+            f"{key} is a public key, so the event log was not signed.",
+            "EVIDENCE_KEY_UNREADABLE",
+            "Set dsm_evidence_key to the private key, whose name lacks .pub.",
+        )
     quoted = shlex.quote(key)
     looked = runner.run(["ssh-keygen", "-y", "-P", "", "-f", key], check=False, reading=True)
     if looked.rc != 0:

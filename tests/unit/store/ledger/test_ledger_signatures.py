@@ -19,10 +19,12 @@ from report_documents import example
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import recorded_events
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import hash_json
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures, ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import render_report_page
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import value_checks
 
 SCRIPT = Path(__file__).resolve().parents[4] / "roles" / "evidence" / "files" / "verify_evidence.py"
 
@@ -187,6 +189,41 @@ def test_a_passed_rehearsal_needs_its_own_event(site: Site, changes: dict[str, A
     code, told = site.audit()
     assert "drill-1.json: passed, according to event 3, which is not signed" in told
     assert (code, told.count("WRONG: drill-2.json")) == ((1, 1) if finding else (3, 0)) and finding in told
+
+
+@pytest.mark.parametrize(
+    ("name", "changes", "findings"),
+    [
+        ("drill-2", {}, []),
+        ("drill-2", {"operator": "another"}, ["drill-2.json: changed after it was signed"]),
+        ("drill-2", {"result": "failed"}, ["drill-2.json: changed after it was signed"]),
+        ("drill-1", {"began": "2020-01-01T00:00:00Z"}, ["drill-1.json: the event log does not contain this rehearsal"]),
+        ("", {}, ["drill-2.json: this signed record is missing"]),
+    ],
+    ids=["unchanged", "other operator", "other result", "backdated copy", "deleted"],
+)
+def test_a_signed_record_cannot_be_forged(site: Site, name: str, changes: dict[str, Any], findings: list[str]) -> None:
+    event, _new = site.store.ledger.append(run_id="", kind="proved", subject="dr1", data={"backup": "1"})
+    real = {"result": "passed", "node": "dr1", "began": event.time, "ended": event.time, "steps": []}
+    own = {"written": [[1, event.sequence]], "head": event.hash}
+    said = ledger_signatures.draft_own_statement(site.store, own, {"drills/drill-2.json": hash_json(real)})
+    ledger_signatures.write_signature(
+        site.store, *ledger_signatures.sign_statement(Runner(), str(site.key), said), True
+    )
+    (site.directory / "drills").mkdir()
+    if name:
+        (site.directory / "drills/drill-2.json").write_text(json.dumps(real))
+        (site.directory / f"drills/{name}.json").write_text(json.dumps({**real, **changes}))
+    code, told = site.audit()
+    assert [line.removeprefix("WRONG: ") for line in told.splitlines() if line.startswith("WRONG")] == findings
+    assert code == (1 if findings else 0)
+
+
+def test_a_public_key_is_not_mistaken_for_an_open_private_key(site: Site) -> None:
+    with pytest.raises(DsmError, match="is a public key"):
+        ledger_signatures.sign_statement(Runner(), f"{site.key}.pub", {})
+    assert value_checks.check_variable_value("dsm_evidence_key", f"{site.key}.pub")
+    assert not value_checks.check_variable_value("dsm_evidence_key", str(site.key))
 
 
 def test_every_byte_counts(site: Site) -> None:
