@@ -15,7 +15,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
 #: Files that only developers need.
-DEVELOPMENT = {"tests", "lab", "bench", "molecule", "requirements", "build", ".venv", ".ci"}
+DEVELOPMENT = {"lab", "bench", "molecule", "requirements", "build", ".venv", ".ci"}
 
 
 @pytest.mark.core
@@ -78,6 +78,7 @@ def test_an_installed_collection_is_complete_and_has_nothing_of_development(
     galaxy(home, "ansible-galaxy", "collection", "install", source)
     installed = home / "collections" / "ansible_collections" / "kmsops" / "fortanix_dsm"
     assert {path.name for path in installed.iterdir()} & DEVELOPMENT == set()
+    assert [path.name for path in (installed / "tests").iterdir()] == ["config.yml"]
     playbooks = sorted((installed / "playbooks").glob("*.yml"))
     assert len(playbooks) == len(list((ROOT / "playbooks").glob("*.yml")))
     inventory = str(ROOT / "examples" / "inventory")

@@ -71,8 +71,12 @@ class Signer:
         self.sign(SigningRequest(store=store, cluster_id=cluster_id, checksums=dict(checksums)))
 
     def sign_record(self, store: str, record: Data) -> None:
-        """Sign a rehearsal's record under its path in the store, where anyone with write access could change it."""
-        self.sign_reports(store, record["cluster"]["id"], {f"drills/{record['id']}.json": hash_json(record)})
+        """Sign a rehearsal's record under its path in the store, where anyone with write access could change it.
+
+        ``tries`` is omitted, because ``check_setup`` adds its delivery tests to the newest record at any time.
+        """
+        lasting = {name: value for name, value in record.items() if name != "tries"}
+        self.sign_reports(store, record["cluster"]["id"], {f"drills/{record['id']}.json": hash_json(lasting)})
 
     def sign(self, *requests: SigningRequest) -> None:
         """Sign these requests and any that are still queued.

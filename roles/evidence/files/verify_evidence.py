@@ -189,6 +189,8 @@ def read_rehearsals(directory: str, signed: dict[str, set[str]], problems: list[
             data = file.read()
         try:
             record = json.loads(data)
+            # Later runs add their delivery tests to a record, so these are not signed.
+            record.pop("tries", None)
             if name in signed and hashlib.sha256(canonical(record)).hexdigest() not in signed[name]:
                 problems.append(f"{name}: changed after it was signed")
                 continue

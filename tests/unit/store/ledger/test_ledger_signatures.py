@@ -194,13 +194,13 @@ def test_a_passed_rehearsal_needs_its_own_event(site: Site, changes: dict[str, A
 @pytest.mark.parametrize(
     ("name", "changes", "findings"),
     [
-        ("drill-2", {}, []),
+        ("drill-2", {"tries": [{"result": "worked"}]}, []),
         ("drill-2", {"operator": "another"}, ["drill-2.json: changed after it was signed"]),
         ("drill-2", {"result": "failed"}, ["drill-2.json: changed after it was signed"]),
         ("drill-1", {"began": "2020-01-01T00:00:00Z"}, ["drill-1.json: the event log does not contain this rehearsal"]),
         ("", {}, ["drill-2.json: this signed record is missing"]),
     ],
-    ids=["unchanged", "other operator", "other result", "backdated copy", "deleted"],
+    ids=["a later delivery test", "other operator", "other result", "backdated copy", "deleted"],
 )
 def test_a_signed_record_cannot_be_forged(site: Site, name: str, changes: dict[str, Any], findings: list[str]) -> None:
     event, _new = site.store.ledger.append(run_id="", kind="proved", subject="dr1", data={"backup": "1"})
