@@ -122,7 +122,7 @@ VARIABLES = (
         "must not have a passphrase.",
         used_by={UsedBy.FAILOVER, UsedBy.KIT_FILES},
         if_unreadable=USE_DEFAULT,
-        checks={Check.PRIVATE_KEY_PATH},
+        checks=[Check.PRIVATE_KEY_PATH],
     ),
     Variable(
         "dsm_readiness_metrics",
