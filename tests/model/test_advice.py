@@ -285,6 +285,10 @@ MISADVISED = {
     "a DR node with the address of an empty host": (
         "prepare d2; power lost at A; d2 has the address of a3; new machine for a3; follow advice without a1,a2,d1"
     ),
+    "one running member of a replaced cluster that the inventory does not list": (
+        "prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; a3 returns; inventory without A; "
+        "follow advice"
+    ),
     "a lost member with the address of an empty host": (
         "prepare d1; move to d1,d2,s1; d2 has the address of a3; follow advice and fail back without d1,d2,s1"
     ),

@@ -217,7 +217,7 @@ def _list_ways_to_majority(old: ClusterOverview, situation: Situation) -> list[W
     return [
         Way(
             condition=Condition(When.MAY_RETURN, unreachable),
-            first=(start,),
+            first=(*list_steps_to_query(old, situation), start),
             command=save,
             text="save the old cluster's keys",
         )
