@@ -15,6 +15,7 @@ import re
 import socket
 import sys
 from collections.abc import Mapping
+from functools import partial
 from multiprocessing.connection import Client
 from pathlib import Path
 from types import SimpleNamespace
@@ -94,6 +95,8 @@ def redirect_network() -> None:
     mock.patch.object(socket, "getaddrinfo", lambda name, *_rest, **_options: call_hosts("resolve", name)).start()
     mock.patch.object(node_firewall, "find_source_address", lambda to: call_hosts("find_source", to)).start()
     mock.patch.object(controller_probe, "probe_endpoints", lambda options: call_hosts("probe", options)).start()
+    # An earlier commit may call the canary module instead.
+    mock.patch.object(controller_probe, "check_canary", partial(call_hosts, "check_canary"), create=True).start()
     task_executor.time = SimpleNamespace(sleep=lambda seconds: call_hosts("wait", seconds))
 
 

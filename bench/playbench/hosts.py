@@ -65,7 +65,7 @@ class Call:
             _build_action(task),
             module_name=name,
             module_args=arguments,
-            task_vars={"inventory_hostname": host},
+            task_vars={"inventory_hostname": host, "ansible_delegated_vars": {self.host: {}}},
             ignore_unknown_opts=ignore_unknown,
         )
         self.module = (name or task["action"]).rpartition(".")[2]
@@ -80,6 +80,9 @@ class Call:
 
     def probe(self, arguments: dict[str, Any]) -> Any:
         return self._simulator.start_probe(arguments).result()
+
+    def check_canary(self, arguments: dict[str, Any]) -> Any:
+        return self._simulator.check_canary(arguments)
 
     def resolve(self, name: str) -> Any:
         return self._simulator.resolve(name)

@@ -23,3 +23,13 @@ def test_a_playbook_does_no_more_work_than_it_did(just_prepared: Site, playbook:
     most_tasks, most_calls = LIMITS[playbook]
     assert 0 < work.tasks <= most_tasks
     assert 0 < work.calls.total() <= most_calls, work.calls
+
+
+def test_a_failover_does_no_more_work_than_it_did(just_prepared: Site) -> None:
+    count_work = runpy.run_path(str(ROOT / "bench/playbench/work.py"))["count_work"]
+    just_prepared.lose_production()
+    variables = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "on call"}
+    played, work = count_work(ROOT, just_prepared, "fail_over", variables)
+    assert played.code == 0, played.output
+    assert 0 < work.tasks <= 198
+    assert 0 < work.calls.total() <= 61, work.calls
