@@ -87,7 +87,7 @@ def test_an_expired_token_is_noticed_while_the_cluster_has_its_quorum(
 def test_an_old_copy_launches_nothing_and_fails_the_first_run(
     awx: awx_api.Awx, argv: list[str], run: Watcher, tmp_path: Path
 ) -> None:
-    """Releases up to 0.8.0 lack the option, and launch whatever the report says."""
+    """Releases up to 0.8.0 lack the option, and launch for every kind of report."""
     text, count = re.subn(
         r'    parser.add_argument\(\s+"--watcher",.*?\n    \)\n', "", Path(argv[1]).read_text(), flags=re.S
     )

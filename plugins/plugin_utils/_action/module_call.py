@@ -320,7 +320,7 @@ class ModuleCall:
         return result
 
     def _use_evidence(self) -> Data:
-        """Run the module after signing whatever this run has left unsigned."""
+        """Sign any events that this run has left unsigned, then run the module."""
         if self._arguments.get("state", "read") == "read" and not self._is_preview:
             Signer(self._task).sign()
         return self._change_store()

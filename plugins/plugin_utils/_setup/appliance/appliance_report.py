@@ -150,7 +150,7 @@ def _format_verdict(content: Data, found: t.Sequence[ApplianceFinding]) -> str:
 
 
 def _name_remark(content: Data) -> str:
-    """Return the name of the finding that operators need whatever its verdict is."""
+    """Return the name of the finding that operators need regardless of its verdict."""
     return "new_cluster" if "test" in content else "backup_command"
 
 
