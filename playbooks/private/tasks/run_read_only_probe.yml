@@ -19,7 +19,7 @@
       address: "{{ 'dsm_probe_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
       port: >-
         {{ 'dsm_probe_port' | kmsops.fortanix_dsm._setting
-         | kmsops.fortanix_dsm._default_if_blank('dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port) }}
+         | default('dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port, true) }}
       host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     ca_path: >-
       {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting

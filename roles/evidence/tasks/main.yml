@@ -51,7 +51,7 @@
       rescue:
         - name: Fail if a signature is required
           kmsops.fortanix_dsm.refuse:
-            after: ["{{ ansible_failed_result | kmsops.fortanix_dsm._build_failure_result }}"]
+            after: ["{{ ansible_failed_result | kmsops.fortanix_dsm._read_step_failure(ansible_failed_task | default({})) }}"]
             is_refusal: false
           no_log: false
           when: "'evidence_required' | kmsops.fortanix_dsm._option"

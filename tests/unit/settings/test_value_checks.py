@@ -10,7 +10,6 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module, names, reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import build_override_command
@@ -74,27 +73,13 @@ def test_lists_as_people_type_them() -> None:
     assert names.parse_item_list(None) == [] and names.parse_item_list([{"address": "a"}]) == [{"address": "a"}]
 
 
-def test_null_and_empty_text_are_not_set_and_zero_and_false_are_values() -> None:
-    assert [FILTERS["_default_if_blank"](value, 3) for value in (None, "", " ", 0, False, "0")] == [
-        3,
-        3,
-        3,
-        0,
-        False,
-        "0",
-    ]
-
-
 def test_every_optional_variable_may_be_left_empty() -> None:
     """``default(...)`` alone keeps null, the value of an empty survey answer and of a variable without a value."""
-    plain = re.compile(
-        r"(?<!options\.)\bdsm_[a-z0-9_]+ \| default\((?:[^()]|\([^()]*\))*\)"
-        r"(?:\s*\| kmsops\.fortanix_dsm\._default_if_blank)?"
-    )
+    plain = re.compile(r"(?<!options\.)\bdsm_[a-z0-9_]+ \| default\((?:[^()]|\([^()]*\))*\)")
     files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*.yml")]
     found = [one for path in files for one in plain.findall(path.read_text("utf-8"))]
     assert plain.findall("{{ dsm_serial | default('') }}") == ["dsm_serial | default('')"]
-    assert [one for one in found if not one.endswith(("true)", "_default_if_blank"))] == []
+    assert [one for one in found if not one.endswith("true)")] == []
 
 
 def test_a_relative_path_starts_beside_the_inventory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
