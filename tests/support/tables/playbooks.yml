@@ -20,6 +20,7 @@ common_variables:
   - dsm_store_python
   - dsm_store_key_file
   - dsm_store_known_hosts
+  - dsm_evidence_key
   - dsm_accept
   - dsm_run_id
 
@@ -68,6 +69,7 @@ sections:
         production: >-
           Sets the backup sections of `config.yaml`, and saves the previous file as `config.yaml.previous`. Runs the
           vendor's command on one node to apply the file.
+        delivery host: If the login in `dsm_backup` is new, writes and removes a test file.
       variables: [dsm_backup, dsm_audit_backup, dsm_apply_config_argv]
     test_dr_node:
       does: >-
@@ -202,6 +204,7 @@ sections:
         spare nodes: >-
           With [`dsm_rehearsal_expand`](../options/wider-rehearsal.md), isolates and joins each node that
           `dsm_rehearsal_host` lists. Then **wipes** the nodes and removes the isolation.
+        other hosts in `dsm_rehearsal_host`: '**Wipes** an interrupted rehearsal.'
         destination of `dsm_recovery_backup`: Writes and removes a test file.
         DNS: >-
           If you use the `nsupdate` task file, tests DNS updates by changing the service name's TTL by one second and
@@ -212,7 +215,7 @@ sections:
          dsm_backup_id, dsm_restore_steps, dsm_isolation,
          dsm_isolation_allow, dsm_isolate_argv, dsm_unisolate_argv, dsm_isolate_host, dsm_secrets_content,
          dsm_secrets_path, dsm_start_timeout, dsm_tries, dsm_open_service_steps, dsm_recovery_backup,
-         dsm_target_data_loss, dsm_target_recovery_time, dsm_scenario, dsm_report_directory, dsm_evidence_key]
+         dsm_target_data_loss, dsm_target_recovery_time, dsm_scenario, dsm_report_directory]
     report_readiness:
       does: >-
         Reports whether production could be recovered now, from which backup, and whether the recovery would meet your
@@ -243,7 +246,7 @@ sections:
         to run. See the [runbook](../disaster-runbook.md) and
         [Quorum](../options/quorum.md).
       changes: {}
-      variables: [dsm_backup_id, dsm_nodetool_argv]
+      variables: [dsm_backup_id, dsm_nodetool_argv, dsm_rollback_window]
     fail_over:
       does: >-
         Restores a backup on the isolated DR node and checks the restored keys. With `dsm_open_service`, it then
@@ -264,7 +267,7 @@ sections:
          dsm_start_timeout, dsm_tries, dsm_keep_wiped_days, dsm_open_service_steps, dsm_home_service_steps,
          dsm_open_service_host, dsm_recovery_backup, dsm_recovery_audit_backup, dsm_recovery_sources,
          dsm_apply_config_argv, dsm_backup_now_argv, dsm_target_data_loss, dsm_target_recovery_time,
-         dsm_report_directory, dsm_evidence_key]
+         dsm_report_directory]
     expand_cluster:
       does: >-
         Expands the restored cluster to three nodes, adding one node at a time. It uses spare nodes first, then other DR nodes. See
@@ -273,7 +276,7 @@ sections:
         spare nodes, other DR nodes: >-
           **Wipes** any leftover cluster. Joins the nodes to the restored
           cluster, and isolates them if that cluster is isolated.
-        restored cluster: Raises the replication if necessary.
+        restored cluster: If necessary, raises the replication and repairs the database.
         DNS, load balancer: If clients are being served, runs your task files to add each new node.
       variables:
         [dsm_replication_steps,
@@ -317,7 +320,7 @@ sections:
       variables:
         [dsm_confirm, dsm_attested_by, dsm_open_service, dsm_accepted_by, dsm_also_dead, dsm_home_service_steps,
          dsm_open_service_host, dsm_replication_steps, dsm_join_extra_args, dsm_backup_now_argv, dsm_former_sources,
-         dsm_target_data_loss, dsm_keep_wiped_days, dsm_evidence_key]
+         dsm_target_data_loss, dsm_keep_wiped_days]
     move_production:
       does: >-
         Moves the running cluster to the hosts in `dsm_move_to`, in the same three runs as `fail_back`. See
@@ -329,7 +332,7 @@ sections:
       variables:
         [dsm_move_to, dsm_confirm, dsm_attested_by, dsm_open_service, dsm_accepted_by, dsm_also_dead,
          dsm_open_service_steps, dsm_home_service_steps, dsm_open_service_host, dsm_replication_steps,
-         dsm_join_extra_args, dsm_backup_now_argv, dsm_target_data_loss, dsm_keep_wiped_days, dsm_evidence_key]
+         dsm_join_extra_args, dsm_backup_now_argv, dsm_target_data_loss, dsm_keep_wiped_days]
     declare_production:
       does: >-
         Records the cluster in `dsm_nodes` as production. Use it to correct the event log, for example after the vendor
