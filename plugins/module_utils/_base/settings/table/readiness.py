@@ -108,7 +108,7 @@ VARIABLES = (
         None,
         OPEN,
         "The directory on `dsm_control_host` for the HTML reports from `rehearse`, `fail_over` and "
-        "`report_readiness`, and for the files that `check_appliance` and `test_dr_node` write.",
+        "`report_readiness`, and for the files that `discover`, `check_appliance` and `test_dr_node` write.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
