@@ -50,8 +50,8 @@ PARTS = {
             "restore",
         ]
     ),
-    "in_reading": frozenset(("canary", "cluster_info", "health_info")),
-    "in_backups": frozenset(("backup_ship", "backup_verify", "source_hash")),
+    "in_reading": frozenset(("canary", "cluster_info", "health_info", "observe_api", "observe_host", "observe_node")),
+    "in_backups": frozenset(("backup_ship", "backup_verify", "delivery_listing", "source_hash")),
 }
 
 

@@ -147,8 +147,7 @@ class Plan:
         joined = last(results(evidence, "cluster_join"), "joined_at")
         shipped = last(results(evidence, "backup_ship"), "backups")
         reset = last(results(evidence, "cluster_reset"), "state")
-        seen = last(results(evidence, "cluster_info"), "cluster")
-        self.production = {"fingerprint": seen["cluster"]["fingerprint"], "version": seen["cluster"]["version"]}
+        self.production = {"fingerprint": joined["fingerprint"], "version": joined["version"]}
         self.findings["production_before"] = self.production
         return {
             "joined_at": joined["joined_at"],
