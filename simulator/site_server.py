@@ -11,9 +11,11 @@ from __future__ import annotations
 import atexit
 import contextlib
 import gc
+import importlib
 import json
 import logging
 import os
+import pkgutil
 import signal
 import subprocess
 import sys
@@ -45,9 +47,7 @@ def main() -> None:
     loader._configure_collection_loader = lambda *_unused: None
     import site_modules  # noqa: F401
 
-    # Every play needs the filters, which import most of the controller code.
-    import ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm  # noqa: F401
-
+    _load_plugins()
     top = os.getcwd()
     gc.collect()
     gc.freeze()
@@ -90,6 +90,18 @@ def close() -> None:
         _thread, idle = _servers.popitem()
         for server in idle.values():
             server.communicate()
+
+
+def _load_plugins() -> None:
+    """Load the plugins that every play needs, including the collection's controller code."""
+    from ansible.plugins import loader
+
+    for plugins in (loader.become_loader, loader.connection_loader, loader.inventory_loader, loader.shell_loader):
+        list(plugins.all(class_only=True))
+    for kind in ("action", "filter"):
+        package = importlib.import_module(f"ansible_collections.kmsops.fortanix_dsm.plugins.{kind}")
+        for plugin in pkgutil.iter_modules(package.__path__):
+            importlib.import_module(f"{package.__name__}.{plugin.name}")
 
 
 def _describe_configuration(top: Path, environment: dict[str, str]) -> str:

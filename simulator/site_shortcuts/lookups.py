@@ -5,10 +5,15 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable
+import inspect
+import sys
+import traceback
+from collections.abc import Callable, Iterator
+from types import SimpleNamespace
 from typing import Any
 
 from ansible._internal._templating._jinja_plugins import JinjaPluginIntercept
+from ansible.module_utils._internal import _stack
 from ansible.module_utils._internal._datatag import _AnsibleTaggedStr
 from ansible.parsing.dataloader import DataLoader
 from ansible.playbook.block import Block
@@ -39,11 +44,18 @@ def load_file(loader: DataLoader, file_name: str, *given: Any, **options: Any) -
     return _plain_load(loader, file_name, *given, **options)
 
 
+def list_frames() -> Iterator[inspect.FrameInfo]:
+    """Replaces ``inspect.stack``, which reads the source of every frame whenever a task is skipped."""
+    for frame, line in traceback.walk_stack(sys._getframe(1)):
+        yield inspect.FrameInfo(frame, frame.f_code.co_filename, line, frame.f_code.co_name, None, None)
+
+
 def install() -> None:
     """Let this process remember what it has looked up."""
     JinjaPluginIntercept.__getitem__ = find_filter_or_test
     connection_loader.all = list_connections
     DataLoader.load_from_file = load_file
+    _stack._inspect = SimpleNamespace(stack=list_frames)
     Block.fattributes = Block._fattributes()
     # Each include copies its file. Texts and their tags cannot be changed, so they need no copy.
     _AnsibleTaggedStr.__deepcopy__ = lambda text, _memo: text
