@@ -18,8 +18,14 @@
       ansible.builtin.debug:
         var: rehearsed.stdout_lines
 
-- name: Report whether production could be recovered now
-  ansible.builtin.import_playbook: kmsops.fortanix_dsm.report_readiness
-  vars:
-    dsm_readiness_output: /root/rehearsed.json
-    dsm_fail_when: never
+    # A rehearsal counts only for the isolation settings with which it ran.
+    - name: Report whether production could be recovered now
+      ansible.builtin.command: >-
+        molecule/play kmsops.fortanix_dsm.report_readiness -e @molecule/wider_rehearsal/vars/wider.yml
+        -e dsm_readiness_output=/root/rehearsed.json -e dsm_fail_when=never
+      changed_when: true
+      register: reported
+
+    - name: Show the output of the report
+      ansible.builtin.debug:
+        var: reported.stdout_lines
