@@ -70,7 +70,10 @@ class ReadinessCall(ModuleCall):
     def _check_inventory(self, settings: Settings) -> list[Problem]:
         names = {group: str(settings.value_of_play(f"{group}_group")) for group in GROUPS}
         of_play = [name for name in variables.BY_NAME if name in self._task.variables]
-        site = SiteInventory(self._task.variables["hostvars"], self._task.variables["groups"], names, of_play)
+        # The run has already refused mistyped -e options, so the remaining unknown ones are the operator's own.
+        own_options = self._task.definition.get_variable_manager().extra_vars.keys() - variables.BY_NAME.keys()
+        hostvars, groups = self._task.variables["hostvars"], self._task.variables["groups"]
+        site = SiteInventory(hostvars, groups, names, of_play, ignored=own_options)
         return list_inventory_refusals(site, self._task.variables.get("ansible_inventory_sources") or ())
 
 

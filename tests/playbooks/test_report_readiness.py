@@ -141,3 +141,14 @@ def test_a_rehearsal_proves_only_the_settings_with_which_it_ran(prepared) -> Non
     prepared.variables["dsm_isolation_allow"] = ["192.0.2.99:443"]
     changed = prepared.play("report_readiness", dsm_fail_when="at_risk")
     assert changed.code != 0 and "current value of dsm_isolation_allow" in changed.summary, changed.output
+
+
+def test_an_operators_own_option_is_no_mistake_in_the_inventory(just_prepared: Site) -> None:
+    """The name resembles ``dsm_probe_password``, but not closely enough to stop a run."""
+    played, found = report(just_prepared, dsm_scp_password="of the operator's own templates")
+    assert set(states(found)) == {"RECOVERY_TIME", "NODE_RELEASE"}, played.output
+
+    just_prepared.variables["dsm_max_agee"] = "30d"
+    played, found = report(just_prepared, dsm_scp_password="of the operator's own templates")
+    assert states(found)["VARIABLE_UNKNOWN"] == "at_risk" and "dsm_max_agee" in played.summary, played.output
+    assert "dsm_scp_password" not in played.summary

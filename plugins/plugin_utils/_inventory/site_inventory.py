@@ -21,6 +21,7 @@ class SiteInventory:
 
     :param renamed: the name of each group in this inventory, keyed by its default name
     :param of_play: the names of the variables that the task sees. A user's play may set them instead of the inventory.
+    :param ignored: the names of host variables that are not part of the inventory
     """
 
     def __init__(
@@ -29,6 +30,7 @@ class SiteInventory:
         groups: t.Mapping[str, t.Sequence[str]],
         renamed: t.Mapping[str, str],
         of_play: t.Iterable[str] = (),
+        ignored: t.Container[str] = (),
     ) -> None:
         self.hostvars = hostvars
         self.groups = groups
@@ -44,7 +46,7 @@ class SiteInventory:
             self.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
         )
         for host in self.hosts:
-            self.variables[host], broken = host_variables.read_dsm_variables(hostvars[host])
+            self.variables[host], broken = host_variables.read_dsm_variables(hostvars[host], ignored)
             # Commands apply to nodes, and may refer to node-only variables such as dsm_address.
             unused = _COMMANDS if host in without_dsm else ()
             self.broken[host] = {name: why for name, why in broken.items() if name not in unused}

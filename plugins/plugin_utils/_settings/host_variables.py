@@ -62,11 +62,13 @@ def evaluate_variables(known: t.Mapping[str, t.Any], names: t.Collection[str]) -
     return found
 
 
-def read_dsm_variables(known: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], dict[str, str]]:
+def read_dsm_variables(
+    known: t.Mapping[str, t.Any], ignored: t.Container[str] = ()
+) -> tuple[dict[str, t.Any], dict[str, str]]:
     """Return the readable variables with this collection's prefix, and the error for each unreadable one."""
     found: dict[str, t.Any] = {}
     broken: dict[str, str] = {}
-    for name in [name for name in known if _OURS.match(str(name))]:
+    for name in [name for name in known if _OURS.match(str(name)) and name not in ignored]:
         try:
             found[name] = evaluate_value(known[name])
         except FAILURES as error:
