@@ -81,7 +81,7 @@ def test_nodes_that_burnt_together_are_replaced_one_after_the_other(broken: Site
 
     played = broken.play("replace_node", **both, dsm_also_dead="dr2")
     assert played.code == 0, played.output
-    assert "wipe it before it is powered on" in played.output
+    assert "keep the old machine off the network until you have wiped it" in played.field("Warning"), played.output
     played = broken.play("replace_node", dsm_broken_node="dr2", dsm_new_node="spare1")
     assert played.code == 0, played.output
     assert set(broken.world.clusters[broken.production].nodes) == {"dc1-n1", "dc3-n1", "dr1", "spare1", "spare2"}

@@ -256,13 +256,14 @@ def test_verification_notices_without_a_schedule_that_backups_stopped_coming(tmp
     name = filler.publish(when=time.time() - 90 * 86400)
     filler.close()
     told = {
-        said: play_store("verify_backups", "-v", dsm_store_path=str(tmp_path / "store"), **variables)
-        for said, variables in {
-            "nothing": {},
-            "no age": {"dsm_backup_max_age": 0},
-            "a schedule": {"dsm_backup_schedule": "0 0 29 2 *"},
-            "a backup": {"backup_verify_ids": [name]},
-        }.items()
+        said: play_store("verify_backups", "-v", *options, dsm_store_path=str(tmp_path / "store"), **variables)
+        for said, options, variables in (
+            ("nothing", (), {}),
+            ("no age", (), {"dsm_backup_max_age": 0}),
+            ("a schedule", (), {"dsm_backup_schedule": "0 0 29 2 *"}),
+            # This option is a decision for one run, so it has no effect in the inventory.
+            ("a backup", ("-e", f"backup_verify_ids={name}"), {}),
+        )
     }
     assert [said for said, text in told.items() if "failed=1" in text] == ["nothing"], told
     assert '"error_code": "STALE"' in told["nothing"]
