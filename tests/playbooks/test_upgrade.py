@@ -74,6 +74,19 @@ def test_the_only_node_that_can_restore_is_not_upgraded(two_nodes: GuideSite, tm
     assert f"Leave DSM {RELEASE} on dr2" in played.data.clauses("next")[-1].text
 
 
+def test_the_backup_before_the_first_rehearsal_is_advised_only_once(two_nodes: GuideSite, tmp_path: Path) -> None:
+    site = two_nodes.copy(tmp_path)
+    site.groups["dsm_dr_nodes"] = site.variables["dsm_rehearsal_host"] = ["dr2"]
+    site.wait(600)
+    site.upgrade(NEW, *NODES, *SPARES, "dr2")
+    succeed(site, "prepare_dr_node", dsm_confirm="dr2")
+    for playbook in ("ship_backups", "rehearse"):
+        command = site.play("report_readiness").data.commands("next")[0]
+        assert f".{playbook} " in command
+        if playbook == "ship_backups":
+            assert site.paste(command).code == 0
+
+
 def test_a_scheduled_rehearsal_takes_turns(two_nodes: GuideSite, tmp_path: Path) -> None:
     site = two_nodes.copy(tmp_path)
     succeed(site, "rehearse")

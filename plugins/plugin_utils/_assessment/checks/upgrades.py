@@ -34,17 +34,24 @@ def check_rehearsed_version(known: ReadinessInput) -> Facts:
     rehearsed = [_read_rehearsed_version(drill) for drill in list_passed_rehearsals(known.drills)]
     if not rehearsed or not all(versions.releases_differ(release, known.release) for release in rehearsed):
         return
-    # Only a backup from after the preparation proves that the node decrypts scheduled backups.
     rehearse = build_rehearsal_way(known)
     if rehearse.command and known.inventory.rehearsal_expands:
         # The spare nodes are upgraded afterwards, so they could not join yet.
         variables = {**rehearse.command.variables, "dsm_rehearsal_expand": "false"}
         rehearse = rehearse._replace(command=rehearse.command._replace(variables=variables))
-    ways = [BACK_UP, rehearse]
+    ways = [rehearse] if _has_backup_to_rehearse(known) else [BACK_UP, rehearse]
     message = f"no rehearsal has passed with DSM {known.release}"
     yield Finding(
         "SETTINGS_CHANGED", Severity.NO_MARGIN, message, ways, subject=known.release, evidence=Evidence(UNKNOWN)
     )
+
+
+def _has_backup_to_rehearse(known: ReadinessInput) -> bool:
+    """Only a backup from after the node's preparation can prove that it decrypts scheduled backups."""
+    dr_node = known.prepared
+    if known.upgraded_first or not dr_node or not dr_node.backup or dr_node.unfit:
+        return False
+    return not dr_node.node.seal_target.is_in(dr_node.backup.sealed_for)
 
 
 def _read_rehearsed_version(drill: Result) -> str:
