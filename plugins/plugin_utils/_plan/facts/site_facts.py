@@ -92,18 +92,21 @@ def list_guests(site: Site) -> list[str]:
 def find_current_recovery(site: Site) -> Cluster | None:
     """Return the cluster to expand after a failover: a recovery in progress, or else one that became production.
 
-    If there are several, prefer the one that clients use, and then the one with the newest data.
+    If there are several, prefer the one that clients use, then the one with the newest data, and then the last one.
     """
     restored = [cluster for cluster in site.clusters.values() if is_recovery_with_data(cluster)]
     usable = [cluster for cluster in restored if cluster.state != NO_MAJORITY and not is_abandoned(cluster, site)]
     if len(usable) < 2:
         return next(iter(usable), None)
     contents = [backup.content for backup in list_backups_newest_first(site)]
+    latest = site.store.recovery if site.store else None
 
-    def rank(cluster: Cluster) -> tuple[bool, bool, bool, int]:
+    def rank(cluster: Cluster) -> tuple[bool, bool, bool, int, bool]:
         # A backup that this store does not know may be the newest.
         age = contents.index(cluster.restored) if cluster.restored in contents else -1
-        return cluster.stage is Stage.ACCEPTED, not serves_clients(cluster, site), not cluster.has_quorum, age
+        is_earlier = latest is None or cluster.name != latest.cluster
+        is_unused = not serves_clients(cluster, site)
+        return cluster.stage is Stage.ACCEPTED, is_unused, not cluster.has_quorum, age, is_earlier
 
     return min(usable, key=rank)
 

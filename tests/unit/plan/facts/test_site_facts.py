@@ -183,6 +183,14 @@ def test_of_two_recoveries_the_same_one_grows_in_any_order(first, second, servic
         )
 
 
+def test_of_two_recoveries_with_the_same_data_the_last_one_continues():
+    both = (recovery("d1", "a"), recovery("d2", "b"))
+    for last in both:
+        store = Store(recovery=ProductionGeneration(0, last.name, last.members))
+        assert site_facts.find_current_recovery(site(*both)._replace(store=store)) == last
+    assert site_facts.find_current_recovery(site(*both)._replace(store=None)) == both[0]
+
+
 def test_the_name_of_a_recovery_does_not_rank_it():
     older, newer = recovery("d1", "a"), recovery("d2", "b", restored="b2")
     assert site_facts.find_current_recovery(site(older, newer, backups=[backup(1), backup(2)])) == newer
