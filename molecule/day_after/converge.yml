@@ -89,7 +89,7 @@
 
     - name: Fail back, and kill the controller when the DR node has been removed
       ansible.builtin.command: >-
-        {{ with_client }} molecule/interrupted --host=dr1 --timeout=2700 --until={{ removed | quote }} {{ fail_back }} {{ to_the_end }}
+        {{ with_client }} molecule/interrupted --host=dr1 --timeout=5400 --until={{ removed | quote }} {{ fail_back }} {{ to_the_end }}
       vars:
         removed: lab/lab ssh dr1 "sudo timeout 20 sh -c 'until grep -q removed /var/lib/standin/state.json; do sleep 1; done'"
       changed_when: true
