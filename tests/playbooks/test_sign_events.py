@@ -235,3 +235,13 @@ def test_the_printed_commands_verify_a_site_and_detect_a_forged_rehearsal(site: 
     forged.unlink()
     record.write_text(record.read_text("utf-8").replace('"operator":"', '"operator":"not '), "utf-8")
     assert f"WRONG: {record.name}: changed after it" in run_printed_commands(site, "2020-01-01", "2100-01-01").stdout
+
+
+@pytest.mark.parametrize("is_required", [True, False])
+def test_the_role_fails_without_a_signature_only_if_one_is_required(prepared: Site, is_required: bool) -> None:
+    call = {"role": "kmsops.fortanix_dsm.evidence", "evidence_required": is_required}
+    (prepared.top / "own.yml").write_text(json.dumps([{"hosts": "store1", "gather_facts": False, "roles": [call]}]))
+    prepared.fail("evidence", "store1", "DISK_FULL")
+    played = prepared.play("own.yml", **signing(prepared))
+    assert (played.code != 0) == is_required, played.output
+    assert ("DISK_FULL" in played.output.partition("ROLE SUMMARY")[2]) == is_required, played.output
