@@ -47,7 +47,10 @@ def check_rehearsed_version(known: ReadinessInput) -> Facts:
 
 
 def _has_backup_to_rehearse(known: ReadinessInput) -> bool:
-    """Only a backup from after the node's preparation can prove that it decrypts scheduled backups."""
+    """Return whether the DR node would restore a backup that was taken after its preparation.
+
+    Only such a backup can prove that the node decrypts scheduled backups.
+    """
     dr_node = known.prepared
     if known.upgraded_first or not dr_node or not dr_node.backup or dr_node.unfit:
         return False

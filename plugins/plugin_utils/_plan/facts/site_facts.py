@@ -92,7 +92,7 @@ def list_guests(site: Site) -> list[str]:
 def find_current_recovery(site: Site) -> Cluster | None:
     """Return the cluster to expand after a failover: a recovery in progress, or else one that became production.
 
-    If there are several, prefer the one that clients use, then the one with the newest data, and then the last one.
+    If there are several, prefer the one that clients use, then the one with the newest data, then the most recent.
     """
     restored = [cluster for cluster in site.clusters.values() if is_recovery_with_data(cluster)]
     usable = [cluster for cluster in restored if cluster.state != NO_MAJORITY and not is_abandoned(cluster, site)]
