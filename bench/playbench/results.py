@@ -30,8 +30,8 @@ GROWTH_GOALS = (
 )
 LEAST_VERIFICATION_SPEED = 1.5
 #: The rows that are compared with an earlier commit, and the highest acceptable ratios: the median, and any round
-COMPARED = ("cluster_status", "report_readiness", "fail_over")
-MOST_MEDIAN_RATIO, MOST_RATIO = 0.9, 1.0
+COMPARED = ("cluster_status", "report_readiness", "fail_over", "rehearse", "prepare_dr_node")
+MOST_MEDIAN_RATIO, MOST_RATIO = 0.75, 1.0
 
 
 class Verification(NamedTuple):

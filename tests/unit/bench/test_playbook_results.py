@@ -47,7 +47,7 @@ def test_verification_is_judged_by_the_whole_playbook() -> None:
 
 
 def test_one_round_that_is_slower_than_the_earlier_commit_misses_the_goal() -> None:
-    ratios = {"cluster_status": [0.8, 0.9, 1.0], "report_readiness": [0.8, 0.8, 1.01], "fail_over": [0.95]}
+    ratios = {"cluster_status": [0.7, 0.75, 1.0], "report_readiness": [0.7, 0.7, 1.01], "fail_over": [0.8]}
     assert list_verdicts(Results(ratios=ratios)) == [True, False, False]
 
 
