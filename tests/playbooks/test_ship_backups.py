@@ -65,6 +65,14 @@ def test_a_delivery_host_with_another_key_is_refused_until_a_person_accepts_it(p
     assert pins.read_text().splitlines()[1:] == [f"{LANDING_ADDRESS} ssh-ed25519 BBBB"]
 
 
+def test_shipping_goes_on_after_a_first_run_that_found_no_backup(site: Site) -> None:
+    first = site.play("ship_backups")
+    assert first.codes == {"SOURCE_EMPTY"}, first.output
+    site.deliver_scheduled("new")
+    second = site.play("ship_backups")
+    assert (second.code, len(site.events("shipped"))) == (0, 1), second.output
+
+
 def test_a_new_store_does_not_record_a_production_without_a_majority(site: Site) -> None:
     for name in ("dc2-n1", "dc3-n1"):
         site.world.hosts[name].alive = False

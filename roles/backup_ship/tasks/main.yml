@@ -5,7 +5,8 @@
 # the planner (plugins/plugin_utils/_plan/goals/) for refusals. The steps in brackets do not appear in the plan.
 #
 #   step            does                                     module            file
-#   record_members  label the nodes of production            generation_label  prepare.yml
+#   record_members  record production in a new store         ledger            prepare.yml
+#                   label the nodes of production            generation_label  prepare.yml
 #   (back_up)       start a backup, with dsm_backup_now      backup_run        now.yml
 #   (hash)          compute checksums on the delivery hosts  source_checksums  transfer.yml
 #   ship            pull new backups into the store          backup_ship       transfer.yml

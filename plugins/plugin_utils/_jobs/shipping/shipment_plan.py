@@ -155,6 +155,8 @@ def _list_preparations(task: JobTask, shipment: Shipment, member: ChosenMember, 
     needs_labels = any("guest" in node and node["guest"] is None for node in nodes)
     # If the event log has no production yet, this cluster is recorded as the first one.
     first_generation = {"fingerprint": member.cluster.get("fingerprint"), "generation": 1}
+    needs_record = needs_labels and not folded.get("generations") and not task.is_preview
+    first_event = {"subject": shipment.cluster["fingerprint"][:16], "data": shipment.cluster}
     clocks = list_clocks_to_read(shipment.store, shipment.managed)
     starts_backup = shipment.wants_backup and not task.is_preview
     needs_listing = shipment.wants_checksums and (starts_backup or not _has_settled_listing(task, shipment))
@@ -162,6 +164,7 @@ def _list_preparations(task: JobTask, shipment: Shipment, member: ChosenMember, 
         "member": member.member,
         "member_address": member.address,
         "fingerprint": shipment.cluster["fingerprint"],
+        "first_event": first_event if needs_record else {},
         "needs_labels": needs_labels,
         "generations": (folded.get("generations") or [first_generation]) if needs_labels else [],
         "guests": folded.get("guests", []) if needs_labels else [],
