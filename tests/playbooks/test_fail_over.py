@@ -87,6 +87,20 @@ def test_the_record_reaches_over_all_runs_to_served_clients(recovered: Site) -> 
     assert "clients reach the recovery" in record["proved"]
 
 
+def test_a_failover_to_the_last_member_of_a_restored_cluster_has_its_own_record(replaced: Site) -> None:
+    assert replaced.play("expand_cluster").code == 0
+    first = recorded(replaced)
+    for name in ("spare1", "spare2"):
+        replaced.world.hosts[name].alive = False
+    refused = replaced.play("fail_over", dsm_confirm="dr1", dsm_attested_by="Bob")
+    played = replaced.paste(refused.command_with("STRANDED_MEMBER"))
+    assert "restore" in modules(played), played.output
+    paths = sorted(replaced.file("store1", STORE).glob("*/drills/*.json"))
+    earlier, later = (json.loads(path.read_text()) for path in paths)
+    assert earlier == first
+    assert later["result"] == "passed" and "approved" not in later
+
+
 def test_a_run_that_finds_clients_served_ends_the_record(recovered: Site) -> None:
     recovered.kill_before("drill", "store1")
     assert recovered.play("fail_over", **OPENING).code != 0

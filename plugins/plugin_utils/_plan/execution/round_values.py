@@ -46,7 +46,8 @@ def build_round_values(run: ObservedRun, planned: Plan, next_round: TaskRound, s
     # A rehearsal that cleans up starts its record before the preflight checks, so that a refusal is recorded too.
     begins_rehearsal = settings.role.cleans_up and not run.goal.done and not run.goal.rehearsal_ended
     if begins_record or begins_rehearsal:
-        settings = replace(settings, run_id=run.host()["run_id"] or settings.role.run_id or settings.role.new_run_id)
+        run_id = _find_record_to_continue(run, planned) or settings.role.run_id or settings.role.new_run_id
+        settings = replace(settings, run_id=run_id)
     if settings.run_id:
         next_round = {**next_round, "after": {**next_round["after"], "run_id": settings.run_id}}
 
@@ -69,6 +70,14 @@ def build_round_values(run: ObservedRun, planned: Plan, next_round: TaskRound, s
     except Refused as error:
         # A failed plan would replace the last one, from which a rehearsal knows that it has to clean up.
         return replace(values, round=stop_round([], [reason.as_dict() for reason in error.reasons]))
+
+
+def _find_record_to_continue(run: ObservedRun, planned: Plan) -> str:
+    """Return the ID of the host's recovery record, or "" if there is none or it belongs to an earlier disaster."""
+    cluster = run.site.cluster_on(run.subject())
+    has_been_production = bool(cluster and cluster.generation)
+    restores_again = any(step.kind is RESTORE for step in planned.steps)
+    return "" if has_been_production and restores_again else run.host()["run_id"]
 
 
 def _add_task_values(values: RoundValues, context: RunContext, planned: Plan, copied: Step | None) -> RoundValues:

@@ -309,6 +309,10 @@ def old_data_gets_no_new_date(goal: Goal, step: Step, site: Site) -> t.Iterator[
     recovery = site.cluster_on(step.host)
     if not recovery or not goal.traits.is_failover:
         return
+    # After another disaster, production's own backup is the right one, as it would be on any other DR node.
+    is_lost_production = site.is_production(recovery) and not recovery.has_quorum
+    if is_lost_production and not goal.start_over:
+        return
     following = choose_best_backup(site, site.nodes[goal.host], goal.choice)
     if not following or following.cluster != recovery.name:
         return

@@ -208,9 +208,13 @@ def test_only_the_failure_of_this_cluster_is_asked_about(goal, problems, is_aske
 # -- starting over -----------------------------------------------------------------------------------------------------
 
 
-def start_over(newer, goal=OPEN, own=True, passed_over=(), **facts):
+STRANDED = {"state": "no majority"}
+
+
+def start_over(newer, goal=OPEN, own=True, passed_over=(), changed=None, **facts):
     backups = [dated(1), *newer, *[dated(9, of="rec")] * own]
-    seen = site(accepted_recovery(makes_backups=True, passed_over=passed_over), backups=backups, **facts)
+    cluster = accepted_recovery(makes_backups=True, passed_over=passed_over)._replace(**changed or {})
+    seen = site(cluster, backups=backups, **facts)
     return list(recovery_rules.old_data_gets_no_new_date(goal, step("reset"), seen))
 
 
@@ -226,6 +230,7 @@ def choosing(**choice):
         "one that is trusted": ([dated(2), dated(3, suspect="small")], {}, ["2-id"]),
         "a time after its own backup": ([dated(2)], {"goal": choosing(before_time="later")}, ["2-id"]),
         "in the other store": ([], {"in_other_store": (dated(2),)}, []),
+        "without a quorum": ([dated(2)], {"goal": OPEN._replace(start_over=True), "changed": STRANDED}, ["2-id"]),
     },
 )
 def test_starting_over_asks_before_old_data_gets_a_new_date(newer, facts, offered):
@@ -250,6 +255,7 @@ def test_starting_over_asks_before_old_data_gets_a_new_date(newer, facts, offere
         "a time before its own backup": ([dated(2)], {"goal": choosing(too_late=frozenset({9}))}),
         "a time before all": ([dated(2)], {"goal": choosing(too_late=frozenset({1, 2, 9}))}),
         "its own backup is named": ([dated(2)], {"goal": choosing(content="b9")}),
+        "it is production, and lost in another disaster": ([dated(2)], {"changed": STRANDED}),
         "it is cancelled": ([dated(2)], {"goal": Goal("abort", "d1")}),
         "the host is empty": ([dated(2)], {"empty": "d1"}),
     },

@@ -58,7 +58,7 @@ def build_run_record(context: RunContext, backup_id: str, start: RecordStart | N
         compared_hosts=production["hosts"] if is_rehearsal else [],
         production=production["described"] if is_rehearsal else ClusterView(),
         timed_since=0 if is_rehearsal else context.role.began,
-        recovery_id=(host["run_id"] or context.settings.run_id) if has_store else "",
+        recovery_id=(context.settings.run_id or host["run_id"]) if has_store else "",
         proved=[] if run.site.service_is_assumed else ["clients reach the recovery"],
     )
 
