@@ -38,6 +38,8 @@ STEPS = {
     "expand": ("vendor", "the spare nodes could not form a healthy cluster with it"),
     "clean up": ("vendor", "the node could not be cleaned up"),
 }
+#: Each of these steps begins only when the previous ones are complete.
+_RESTORE_SEQUENCE = ("copy", "create", "restore", "start")
 #: The step that ends a recovery. Later steps of a drill do not count for the recovery time.
 LAST = "prove"
 #: Name of the step for the time between two runs of one recovery, which people spend on decisions.
@@ -326,12 +328,18 @@ def _find_failed_step(drill: Drill) -> Drill | None:
     for number, attempt in enumerate(steps):
         # After an interruption, any later step counts: a run goes on only once that step has reached its aim.
         was_interrupted = attempt["message"] == _RUNNING
-        # The wait for DSM only follows a restore that is complete, also if its own run has stopped waiting.
-        proving = (attempt["name"], "start") if attempt["name"] == "restore" else (attempt["name"],)
+        proving = _list_proving_steps(attempt["name"])
         later = [other["result"] for other in steps[number + 1 :] if was_interrupted or other["name"] in proving]
         if attempt["result"] == "failed" and "ok" not in later:
             return t.cast(Drill, attempt)
     return None
+
+
+def _list_proving_steps(name: str) -> tuple[str, ...]:
+    """Return the steps whose success shows that a step has reached its aim. A rerun skips what it finds done."""
+    if name in _RESTORE_SEQUENCE:
+        return _RESTORE_SEQUENCE[_RESTORE_SEQUENCE.index(name) :]
+    return (name,)
 
 
 def _add_summary(drill: dict[str, t.Any]) -> dict[str, t.Any]:

@@ -42,3 +42,21 @@ def test_a_second_failure_is_recorded_as_a_failure(step: str) -> None:
 def test_a_second_attempt_can_succeed() -> None:
     record = drill_record.end_record(resume_after_failed("prove"), 120, proved=["canary"])
     assert record["result"] == drill_record.PASSED
+
+
+@pytest.mark.parametrize(
+    ("failed", "rerun", "result"),
+    [
+        ("copy", "create restore start prove", drill_record.PASSED),
+        ("create", "copy restore start prove", drill_record.PASSED),
+        ("restore", "start prove", drill_record.PASSED),
+        ("restore", "copy create", drill_record.FAILED),
+    ],
+)
+def test_a_failed_step_is_made_good_by_one_that_depends_on_it(failed: str, rerun: str, result: str) -> None:
+    record = drill_record.begin_record("r1", "failover", 0, None, **FACTS)
+    record = drill_record.end_record(drill_record.begin_step(record, failed, 10), 20, problem="NO_BACKUP")
+    record = drill_record.begin_record("r1", "failover", 100, record)
+    for step in rerun.split():
+        record = drill_record.begin_step(record, step, 110)
+    assert drill_record.end_record(record, 120, proved=["canary"])["result"] == result
