@@ -15,7 +15,7 @@ from ....module_utils._base.problems import DATA_LOSS, OLDER_DATA, Way
 from ..facts.backup_choice import is_newer_backup
 from ..facts.client_facts import ClientUse, judge_client_use
 from ..facts.node_regions import AWAY_STEPS
-from ..facts.site_facts import any_cluster_serves_clients, serves_clients
+from ..facts.site_facts import any_cluster_serves_clients, list_read_only_survivors, serves_clients
 from ..plan_types import Goal, Refusal, Step, join_names, name_origin
 from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, RECOVERING, Cluster, Site, Stage
 from . import remedies
@@ -45,6 +45,9 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         elif site.is_production(cluster) or cluster.backup_was_chosen:
             checks, condition = [], None
         ways = [*checks, remedies.power_off(responding, condition), remedies.RERUN]
+        if _should_restore_first(goal, cluster, rivals, site):
+            purpose = f"leave {responding} running in case clients can read there, and restore a backup first"
+            ways = [*checks, remedies.fail_over(goal.host, purpose)._replace(condition=condition)]
         yield Refusal(_choose_rival_code(cluster, site), step.host, why, ways)
     elif site.served_elsewhere:
         why = "another cluster with production's keys is serving clients through the service name"
@@ -54,6 +57,12 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     # An operator who declares production has already stated which cluster clients use.
     if goal.kind != "declare":
         yield _ask_if_production_is_off(cluster, rivals, site)
+
+
+def _should_restore_first(goal: Goal, cluster: Cluster, rivals: frozenset[str], site: Site) -> bool:
+    """Return whether powering off production now would take away clients' read access for the whole restore."""
+    is_first_restore = goal.kind == "open" and cluster.restore_is_planned and not goal.start_over
+    return is_first_restore and bool(list_read_only_survivors(site) & rivals)
 
 
 def _may_work(nodes: frozenset[str], site: Site) -> bool:

@@ -470,6 +470,15 @@ def test_the_old_production_may_run_until_the_approval() -> None:
     assert refused(FAIL_OVER._replace(asks_gate=True), site) == {}
 
 
+@pytest.mark.parametrize(("on_dr", "restores_first"), [(None, True), (RECOVERED, False)])
+def test_a_node_that_may_serve_reads_is_powered_off_only_after_the_restore(on_dr, restores_first) -> None:
+    site = lost(on_dr=on_dr, api_responds=frozenset({"a1"}))
+    (refusal,) = (refusal for refusal in build_plan(OPEN, site).refusals if refusal.code == "NOT_FENCED")
+    powers_off = any(way.first for way in refusal.ways)
+    only_restores = refusal.ways[-1].command.variables == {"dsm_confirm": "dr"}
+    assert (powers_off, only_restores) == (not restores_first, restores_first)
+
+
 def test_old_data_is_announced_and_restored_and_only_clients_are_kept_out() -> None:
     late = {"now": backup(1).taken.earliest + 20 * 86400, "unread": ("the store s1", "the delivery host h")}
     question = "20 days old (target: 1 day 2 h). This run cannot read the store s1 or the delivery host h"
