@@ -61,6 +61,13 @@ def test_no_role_joins_two_nodes_at_once(site, role):
     assert played.code != 0 and "add serial: 1" in played.output and not played.calls, played.output
 
 
+@pytest.mark.parametrize(("hosts", "role"), [("dr1", "backup_store"), ("dc1-n1", "backup_ship")])
+def test_no_role_turns_a_node_into_a_store(site, hosts, role):
+    played = call(site, hosts, role)
+    assert played.code != 0 and "set hosts: store1 in the role's play" in played.output, played.output
+    assert not site.file(hosts, "/srv/dsm-store").exists()
+
+
 def test_no_node_joins_if_no_delivery_host_is_known(site):
     site.create_store_directories()
     site.groups["dsm_backup_sources"] = []

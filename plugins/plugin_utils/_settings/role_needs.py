@@ -35,6 +35,8 @@ class RoleNeeds(t.NamedTuple):
     #: Whether the role changes a cluster's configuration
     configures_cluster: bool = False
     deletes_backups: bool = False
+    #: Whether the role makes its host a backup store, or fills it with backups
+    fills_store: bool = False
     #: Shipping and reports must continue despite a mistyped option.
     must_continue: bool = False
 
@@ -50,9 +52,12 @@ ROLE_NEEDS = {
         "", required=RequiredOption("backup_replicate_other", "dsm_store_group"), must_continue=True
     ),
     "backup_ship": RoleNeeds(
-        "follow", required=RequiredOption("backup_ship_sources", _SOURCES, "dsm_backup_source"), must_continue=True
+        "follow",
+        required=RequiredOption("backup_ship_sources", _SOURCES, "dsm_backup_source"),
+        fills_store=True,
+        must_continue=True,
     ),
-    "backup_store": RoleNeeds("follow", must_continue=True),
+    "backup_store": RoleNeeds("follow", fills_store=True, must_continue=True),
     "backup_verify": RoleNeeds("report"),
     "cluster_status": RoleNeeds("report", required=RequiredOption("cluster_status_nodes", _NODES), must_continue=True),
     "discover": RoleNeeds("follow"),

@@ -62,3 +62,15 @@ def check_batch_size(role: str, play_hosts: t.Sequence[str]) -> list[Problem]:
         return []
     why = f"the {role} role would run on {', '.join(play_hosts)} at once, but it must change one node at a time"
     return Problems.of("BAD_ARGUMENT", why, "add serial: 1 to the play, or run the play on one host")
+
+
+def check_store_host(role: str, host: str, nodes: t.Container[str], stores: t.Sequence[str]) -> list[Problem]:
+    """Return a reason if a role would use a DSM node as a backup store, although the inventory does not.
+
+    :param stores: the hosts of both store groups
+    """
+    is_only_a_node = host in nodes and host not in stores
+    if not is_only_a_node or not ROLE_NEEDS[role].fills_store:
+        return []
+    why = f"the {role} role uses the play's host as the backup store, but {host} is a DSM node"
+    return Problems.of("BAD_ARGUMENT", why, f"set hosts: {next(iter(stores), 'dsm_store')} in the role's play")

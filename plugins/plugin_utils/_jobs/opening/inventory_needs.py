@@ -15,6 +15,7 @@ from ..._action.job_task import JobTask
 from ..._action.lookups import run_lookup
 from ..._common.summary_fields import SummaryFields
 from ..._inventory import inventory_filters
+from ..._inventory.checks import role_calls
 from ..._inventory.playbook_needs import PLAYBOOK_NEEDS, Groups, InventoryNeeds
 from ..._inventory.target_hosts import TargetHosts
 from ..._output.task_results import TaskMessage
@@ -78,6 +79,9 @@ def _check_for_role(task: JobTask, role: str) -> list[Problem]:
     if needs.changes_node and not task.setting("dsm_address"):
         needed_variables["dsm_address"] = [task.host]
     problems = _list_problems(task, needed_groups, needed_variables)
+    site = task.site
+    nodes = {*site.nodes, *site.standby, *site.home_nodes}
+    problems += role_calls.check_store_host(role, task.host, nodes, [*site.stores, *site.second_stores])
     if needs.changes_node:
         problems += _check_decisions(task)
     is_status = role == "cluster_status"
