@@ -197,6 +197,7 @@ def test_a_path_that_makes_one_backup_of_all_is_refused_at_a_delivery_host(guide
     assert "would be stored as one backup" in shipped.summary
 
 
+@pytest.mark.slow(reason="it guards no data, and CI plays the first day")
 def test_the_discover_of_the_guide_follows_that_of_the_readme(tmp_path: Path) -> None:
     site = UndiscoveredSite(tmp_path)
     whole = site.inventory

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from playbook_site import STORE, TLS, Site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -38,6 +39,7 @@ def test_a_recovery_from_awx_uses_the_control_host_and_names_its_job(prepared: S
     assert [run.rpartition("-")[0] for run in runs] == ["awx-7-Ada_L."]
 
 
+@pytest.mark.slow(reason="it guards no data, and CI plays a failover with a control host")
 def test_discover_writes_where_files_are_kept(site: Site) -> None:
     target = site.top / "found"
     played = site.play("discover", dsm_control_host="store1", dsm_discover_directory=str(target))

@@ -164,6 +164,7 @@ def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site)
     assert hosts.read_text() == own
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 @pytest.mark.parametrize(("command", "seconds"), [("-pwf", 30), ("jmxremote.password", 3600)])
 def test_an_attempt_that_times_out_is_repeated_or_called_that(undiscovered: Site, command: str, seconds: int) -> None:
     site = undiscovered

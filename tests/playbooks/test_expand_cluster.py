@@ -52,6 +52,7 @@ def test_nobody_is_told_to_switch_off_a_production_that_is_back(recovered: Site)
     assert "cluster_status" in played.summary and "dsm_open_service" not in played.summary
 
 
+@pytest.mark.slow(reason="it guards no data, and CI plays the usual expansion")
 def test_the_next_command_does_not_name_a_dr_node_that_is_down(expanded: Site) -> None:
     expanded.groups["dsm_spare_nodes"] = ["spare1", "spare2", "dr2"]
     expanded.world.hosts["dr1"].alive = False
@@ -60,6 +61,7 @@ def test_the_next_command_does_not_name_a_dr_node_that_is_down(expanded: Site) -
     assert "dsm_confirm=dr2" in played.summary and "dsm_confirm=dr1" not in played.summary
 
 
+@pytest.mark.slow(reason="it guards no data, and CI plays the usual expansion")
 def test_another_dr_node_joins_where_spares_are_too_few(recovered: Site) -> None:
     recovered.groups.update(dsm_dr_nodes=["dr1", "dr2"], dsm_spare_nodes=["spare1"])
     idle = recovered.play("expand_cluster", "--limit=dr1")
@@ -82,6 +84,7 @@ def test_spare_nodes_join_the_recovery_and_no_old_drill(cut_off: Site) -> None:
     assert drill and cut_off.cluster_on("dr1") == drill
 
 
+@pytest.mark.slow(reason="it guards no data, and CI plays the usual expansion")
 def test_a_node_that_cannot_join_does_not_keep_the_others_from_it(recovered: Site) -> None:
     recovered.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
     recovered.world.hosts["spare1"].alive = False

@@ -49,6 +49,7 @@ def test_clients_are_served_after_at_most_48_module_calls(prepared: Site) -> Non
     assert [step["name"] for step in record["steps"]] == ["copy", "create", "restore", "start", "prove"]
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_a_run_that_stops_before_clients_come_writes_its_page(prepared: Site) -> None:
     prepared.lose_production()
     prepared.fail("generation_label", "dr1", "BUSY")
@@ -76,6 +77,7 @@ def recorded(site: Site) -> dict[str, Any]:
     return dict(record)
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_the_record_reaches_over_all_runs_to_served_clients(recovered: Site) -> None:
     recovered.fail("lead", "localhost", "DNS_REFUSES")
     assert recovered.play("fail_over", **OPENING).code != 0
@@ -101,6 +103,7 @@ def test_a_failover_to_the_last_member_of_a_restored_cluster_has_its_own_record(
     assert later["result"] == "passed" and "approved" not in later
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_a_run_that_finds_clients_served_ends_the_record(recovered: Site) -> None:
     recovered.kill_before("drill", "store1")
     assert recovered.play("fail_over", **OPENING).code != 0

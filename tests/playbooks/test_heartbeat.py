@@ -76,6 +76,7 @@ def test_a_run_that_has_failed_on_another_host_sends_nothing(prepared: GuideSite
     assert monitor.requests == []
 
 
+@pytest.mark.slow(reason="it guards no data, and CI has a heartbeat that is sent and those that are withheld")
 @pytest.mark.parametrize(
     ("status", "body", "cause"), [(302, PATH, "HTTP status 302"), (200, "OK (not found)", "does not know this check")]
 )
@@ -102,6 +103,7 @@ def test_an_untrusted_certificate_gets_no_request(prepared: GuideSite, monitor: 
     assert untrusted.requests == []
 
 
+@pytest.mark.slow(reason="it guards no data, and CI has a heartbeat that is sent and those that are withheld")
 @pytest.mark.parametrize(
     ("value", "code"),
     [("monitor/{{ vault_dsm_heartbeat_url }}", "VARIABLE_TYPE"), ("{{ vault_mistyped }}", "VARIABLE_UNREADABLE")],

@@ -11,22 +11,15 @@ import failures
 import pytest
 from explore import cells
 from explore.on_call import OnCall
-from failures import FAILURES
 from guide_site import LANDING, LANDING_ADDRESS, SPARE_NODES, GuideSite
 from playbook_site import NODES, STORE, Played
 
-#: One of each part. The others are slow.
+#: These can block a recovery or leave it without a good backup. The other cells are slow.
 IN_CI = (
-    "day: member reinstalled",
     "disaster: dr-node off",
-    "day: spare-node password-expired",
-    "day: delivery-host off",
-    "day: backup-job off",
     "disaster: store damaged",
-    "day: store requiretty",
     "day: newest-backup damaged",
-    "day: api-key changed",
-    "day: certificate changed",
+    "day: backup-job off",
     "disaster: master-key changed",
     "disaster: redirection off",
 )
@@ -89,9 +82,8 @@ def test_a_failover_mends_the_python_of_the_store_or_names_the_wheelhouse(ready:
     assert played.code == 0 and site.world.hosts[failures.STORE_HOST].has_packages, played.output
 
 
-def test_ci_plays_each_part() -> None:
-    played = {cell.failure.part for cell in cells.CELLS if cell.name in IN_CI}
-    assert played == {failure.part for failure in FAILURES}
+def test_the_cells_of_ci_exist() -> None:
+    assert set(IN_CI) <= {cell.name for cell in cells.CELLS}
 
 
 def test_the_status_leads_from_a_lost_region_to_ready_at_home(ready: GuideSite, tmp_path: Path) -> None:

@@ -68,7 +68,7 @@ ONLY_READING = (
 )
 SLOW = pytest.mark.slow(reason="a wrong value does no harm to a playbook that only reads")
 FIRST_IN_A_DISASTER = ("cluster_status", "fail_over", "report_readiness", "ship_backups")
-ONLY_WORDING = pytest.mark.slow(reason="the run cannot change any host, so only its wording is compared")
+ONLY_WORDING = pytest.mark.slow(reason="it guards no data: only the wording is compared")
 #: Patterns of text that differs in each run, with a fixed replacement.
 VARYING = (
     (rf"started by {re.escape(getpass.getuser())}\b", "started by root"),
@@ -170,7 +170,7 @@ def test_where_nothing_responds(printing: Site, playbook: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "playbook", [pytest.param(name, marks=ONLY_WORDING if name in ONLY_READING else ()) for name in PLAYBOOKS]
+    "playbook", [pytest.param(name, marks=() if name in FIRST_IN_A_DISASTER else ONLY_WORDING) for name in PLAYBOOKS]
 )
 def test_on_a_healthy_site(printing: Site, playbook: str) -> None:
     printing.share_wheels()

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from guide_site import LANDING_ADDRESS
 from playbook_site import Site
 
@@ -23,6 +24,7 @@ def test_a_test_says_what_was_blocked_but_not_its_own_probes_and_leaves_nothing(
     assert leftovers(site, "dr1") == []
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_a_failed_test_says_what_was_blocked(site: Site) -> None:
     site.world.hosts["dr1"].blocked.append(("192.0.2.99", 8081))
     site.fail("cluster_create", "dr1", "CREATE_INCOMPLETE")

@@ -306,6 +306,7 @@ def test_another_shipment_does_not_repair_a_failure(shell: Shell, failure: str) 
 # -- site -------------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow(reason="it tests the commands of the simulator")
 def test_time_delivers_backups_and_a_person_does_what_is_asked(fresh: Shell) -> None:
     fresh.type("site key new\nsite wait 3h\nsite break member off")
     assert len(list(fresh.top.glob("hosts/fra-landing/home/dsmbackup/backup/backup_2*_*"))) == 3
@@ -317,6 +318,7 @@ def test_time_delivers_backups_and_a_person_does_what_is_asked(fresh: Shell) -> 
     assert truth["keys"]["new"] == {"served": True, "in_store": False}
 
 
+@pytest.mark.slow(reason="it tests the commands of the simulator")
 def test_hosts_are_switched_by_name_and_clients_can_be_misled(fresh: Shell) -> None:
     fresh.type("site off par-dsm1 fra-landing\nsite on fra-landing\nsite point oor-dsm1")
     truth = fresh.read_truth()
@@ -324,6 +326,7 @@ def test_hosts_are_switched_by_name_and_clients_can_be_misled(fresh: Shell) -> N
     assert truth["served_by"] == []
 
 
+@pytest.mark.slow(reason="it tests the commands of the simulator")
 def test_a_playbook_can_be_listed(fresh: Shell) -> None:
     assert "oor-store" in fresh.type(f"{PLAYBOOK}list_backups --list-hosts")
 
@@ -352,6 +355,7 @@ def test_the_vault_identities_of_the_user_are_kept(fresh: Shell) -> None:
     assert '"ours": ' in output and "DECRYPTED" in output
 
 
+@pytest.mark.slow(reason="it tests the commands of the simulator")
 def test_a_repair_keeps_the_edits_of_the_user_and_a_reset_keeps_their_files(fresh: Shell) -> None:
     variables, vault = (fresh.top / "inventory/group_vars/all" / name for name in ("dsm.yml", "vault.yml"))
     fresh.type(f"echo 'mine: 1' | tee -a {variables} {vault} notes")
@@ -368,6 +372,7 @@ def test_each_ordinary_failure_can_happen(shell: Shell) -> None:
     shell.type("\n".join(f"site reset; site break {failure.name}; site repair" for failure in FAILURES))
 
 
+@pytest.mark.slow(reason="it tests the commands of the simulator")
 def test_wrong_words_are_refused_and_change_nothing(fresh: Shell) -> None:
     before = (fresh.top / "world").read_bytes()
     for words in (

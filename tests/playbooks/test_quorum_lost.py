@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The rulebook ``quorum_lost``, run by ``ansible-rulebook``, with the reports of the real watcher.
 
-``ansible-rulebook`` has requirements of its own: ``make playbooks`` installs it in ``build/ansible-rulebook``.
+``ansible-rulebook`` has requirements of its own: ``make playbooks SLOW=1`` installs it in ``build/ansible-rulebook``.
 """
 
 from __future__ import annotations
@@ -30,7 +30,8 @@ cd '%(top)s' && exec '%(python)s' '%(simulator)s/site_playbook.py' "$@"
 """
 
 
-@pytest.mark.skipif(not PROGRAM.exists(), reason="make playbooks installs ansible-rulebook")
+@pytest.mark.slow(reason="it guards no data, and needs ansible-rulebook and Java")
+@pytest.mark.skipif(not PROGRAM.exists(), reason="make playbooks SLOW=1 installs ansible-rulebook")
 def test_each_loss_of_quorum_starts_cluster_status_once(tmp_path: Path) -> None:
     # ansible-rulebook copies the inventory to a directory outside of the site, so it has to be one file.
     site = Site(tmp_path)

@@ -96,6 +96,7 @@ def drills(site: Site) -> list[dict[str, Any]]:
     return [json.loads(path.read_text()) for path in sorted(site.file("store1", STORE).glob("*/drills/*.json"))]
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_a_drill_is_recorded_with_its_times_and_what_it_proved(prepared: Site) -> None:
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1", awx_job_id=4711, awx_user_name="ada")
     assert played.code == 0, played.output
@@ -138,6 +139,7 @@ def test_a_drill_that_dies_and_one_that_is_refused_are_recorded_too(cut_off: Sit
     assert drill["result"] == "failed" and "VERSION" in drill["not_proved"][0], drill
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site) -> None:
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_rehearsal_allowed=False)
     assert played.code != 0 and drills(prepared) == [], "it was none"
@@ -161,6 +163,7 @@ def test_a_rehearsal_that_is_refused_because_of_its_options_is_recorded(prepared
     assert all(code in drill["not_proved"][0] for code in ("CONFIRM_MISSING", "SCENARIO_UNKNOWN")), drill
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -> None:
     prepared.fail("drill", "store1", "DISK_FULL")
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")

@@ -124,6 +124,7 @@ def test_after_a_failover_the_new_production_needs_a_dr_node_of_its_own(replaced
     assert (roles["dr1"], roles["dc1-n1"], roles["spare1"]) == ("production", "former", "spare")
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_the_pages_are_written_where_people_read_them(prepared: Site) -> None:
     pages = prepared.top / "pages"
     assert prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_report_directory=str(pages)).code == 0

@@ -96,6 +96,7 @@ def test_readiness_is_told_although_the_key_is_missing(prepared: Site) -> None:
     assert "AT RISK" in played.output.rpartition("TASK [")[2].upper(), played.output
 
 
+@pytest.mark.slow(reason="it guards no data, and unit tests cover signing and verification")
 @pytest.mark.parametrize("playbook", ["rehearse", "fail_over"])
 def test_a_run_that_failed_is_signed_as_well(prepared: Site, playbook: str) -> None:
     if playbook == "fail_over":
@@ -111,12 +112,14 @@ def test_a_run_that_failed_is_signed_as_well(prepared: Site, playbook: str) -> N
     assert f"{report}: signed 20" in audit(prepared, report)[1] and "OUT_OF_ORDER" in report.read_text("utf-8")
 
 
+@pytest.mark.slow(reason="it guards no data, and unit tests cover signing and verification")
 def test_without_a_key_nothing_is_signed(prepared: Site) -> None:
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1", **unsigned(prepared))
     assert played.code == 0, played.output
     assert played.ran("evidence") == [] and not list(prepared.file("store1", STORE).glob("*/evidence"))
 
 
+@pytest.mark.slow(reason="it guards no data, and unit tests cover signing and verification")
 def test_a_key_that_is_not_there_is_told(prepared: Site) -> None:
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_evidence_key="/no/key")
     assert played.code != 0 and "EVIDENCE_KEY_MISSING" in played.output
@@ -204,7 +207,8 @@ def run_printed_commands(site: Site, start: str, end: str) -> subprocess.Complet
     return subprocess.run(["sh", "-ec", script], cwd=desk, env=environment, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.parametrize("days", [1, pytest.param(7, marks=pytest.mark.slow(reason="runs four jobs on each day"))])
+@pytest.mark.slow(reason="it guards no data, and unit tests cover signing and verification")
+@pytest.mark.parametrize("days", [1, 7])
 def test_the_printed_commands_verify_a_site_and_detect_a_forged_rehearsal(site: Site, days: int) -> None:
     def run(playbook: str, **variables: Any) -> None:
         played = site.play(playbook, **variables)

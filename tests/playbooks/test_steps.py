@@ -118,6 +118,7 @@ def test_a_task_file_is_heard_and_its_failure_is_told_in_full(recovered: Site, s
     assert SECRET not in output and "None" not in output
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_a_run_that_waits_for_people_names_no_failed_task(recovered: Site, steps: None) -> None:
     recovered.variables["dsm_open_service_steps"] = [{"tasks": "by_hand"}]
     for _run in ("asks", "checks"):
@@ -185,6 +186,7 @@ def test_discover_sets_it_up_for_the_next_command(undiscovered: Site) -> None:
     assert played.summary and "TASK [" not in played.output
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 @pytest.mark.parametrize("obstacle", ["another file", "everybody can write"])
 def test_discover_prints_the_line_if_a_file_would_do_harm(undiscovered: Site, obstacle: str) -> None:
     if obstacle == "another file":

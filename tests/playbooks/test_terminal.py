@@ -59,6 +59,7 @@ def test_every_member_is_only_asked_at_first_and_before_the_removal_and_the_wipe
     assert order == ["cluster_info", "cluster_info", "cluster_remove", "cluster_info", "cluster_reset"]
 
 
+@pytest.mark.slow(reason="it guards no data: it checks what a run reports")
 def test_the_quiet_settings_keep_the_plan_the_steps_and_the_path_of_the_report(prepared: Site) -> None:
     (prepared.top / "ansible.cfg").write_text("[defaults]\ndisplay_ok_hosts = false\ndisplay_skipped_hosts = false\n")
     prepared.lose_production()

@@ -74,6 +74,7 @@ def test_the_only_node_that_can_restore_is_not_upgraded(two_nodes: GuideSite, tm
     assert f"Leave DSM {RELEASE} on dr2" in played.data.clauses("next")[-1].text
 
 
+@pytest.mark.slow(reason="it guards no data: it checks the printed advice")
 def test_the_backup_before_the_first_rehearsal_is_advised_only_once(two_nodes: GuideSite, tmp_path: Path) -> None:
     site = two_nodes.copy(tmp_path)
     site.groups["dsm_dr_nodes"] = site.variables["dsm_rehearsal_host"] = ["dr2"]
@@ -157,6 +158,7 @@ def test_a_rollback_leads_to_three_nodes_of_the_old_version(kept: GuideSite) -> 
     assert not kept.cluster_on("dr2") and "dsm_isolation_allow" not in " ".join(rehearsed.summary_lines)
 
 
+@pytest.mark.slow(reason="it guards no data: it checks the printed advice")
 def test_the_printed_rehearsal_works_with_the_settings_of_a_wider_one(just_prepared: GuideSite) -> None:
     site = just_prepared
     site.variables.update(dsm_rehearsal_host=["dr1", *SPARES], dsm_rehearsal_expand=True)

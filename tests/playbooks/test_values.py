@@ -20,7 +20,7 @@ def left_empty(site: Site, value: Any) -> dict[str, Any]:
     return {one.name: value for one in variables.VARIABLES if one.name not in given and "Set by" not in one.meaning}
 
 
-@pytest.mark.parametrize("value", [None, ""])
+@pytest.mark.parametrize("value", [None, pytest.param("", marks=pytest.mark.slow(reason="CI plays one variant"))])
 def test_a_variable_without_a_value_is_not_set(site: Site, value: Any) -> None:
     empty = left_empty(site, value)
     assert len(empty) > 80

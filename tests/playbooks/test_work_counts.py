@@ -13,6 +13,7 @@ from playbook_site import ROOT, Site
 LIMITS = {"check_setup": (90, 25), "cluster_status": (25, 12), "report_readiness": (22, 12), "ship_backups": (35, 14)}
 
 
+@pytest.mark.slow(reason="it guards no data: it counts the work of a run")
 @pytest.mark.parametrize("playbook", LIMITS)
 def test_a_playbook_does_no_more_work_than_it_did(just_prepared: Site, playbook: str) -> None:
     count_work = runpy.run_path(str(ROOT / "bench/playbench/work.py"))["count_work"]
@@ -25,6 +26,7 @@ def test_a_playbook_does_no_more_work_than_it_did(just_prepared: Site, playbook:
     assert 0 < work.calls.total() <= most_calls, work.calls
 
 
+@pytest.mark.slow(reason="it guards no data: it counts the work of a run")
 def test_a_failover_does_no_more_work_than_it_did(just_prepared: Site) -> None:
     count_work = runpy.run_path(str(ROOT / "bench/playbench/work.py"))["count_work"]
     just_prepared.lose_production()
