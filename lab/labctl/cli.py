@@ -193,6 +193,8 @@ def _up(arguments: argparse.Namespace) -> int:
     if arguments.bare and arguments.saved_site:
         raise UsageError("a saved site comes up as it was saved", "leave --bare out")
     prerequisites.require()
+    # Accounts on the hosts must be able to enter the directories that are created for them.
+    os.umask(0o022)
     progress = Progress()
     try:
         site.up(
