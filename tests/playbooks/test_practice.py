@@ -28,7 +28,7 @@ SERVE = f"{PLAYBOOK}fail_over -e dsm_confirm=oor-dsm1 -e dsm_open_service=true -
 PRODUCTION, RECOVERY = ["ams-dsm1", "fra-dsm1", "par-dsm1"], ["oor-dsm1", "oor-dsm2", "oor-dsm3"]
 NOT_SOLVED, REFUSED = 1, 2
 NOBODY = 65534
-whole_story = pytest.mark.slow(reason="a whole story; CI types the runbook, and plays the demo and a lost quorum")
+whole_story = pytest.mark.slow(reason="a whole story; CI plays the disaster without the practice shell")
 
 
 def serve(options: str = "") -> str:
